@@ -22,7 +22,7 @@ option(DRUIDWATCH_TESTS "Build the tests and benchmarks" ON)
 add_module(base agent/base WITHOUT_MODEL LINK fmt::fmt Boost::json Boost::url)
 add_module(config agent/config WITHOUT_MODEL NEEDS base LINK yaml-cpp Boost::url
                 RARE sections/*.cpp yaml/codecs.cpp yaml/reference.cpp http_client.cpp load.cpp)
-add_module(cluster agent/cluster NEEDS config)
+add_module(cluster agent/cluster NEEDS config LINK OpenSSL::Crypto)
 add_module(os agent/os WITHOUT_MODEL NEEDS base LINK PkgConfig::libsystemd)
 add_module(net agent/net WITHOUT_MODEL NEEDS config os
                 LINK asio_parts Boost::url PkgConfig::libpq PkgConfig::libmariadb

@@ -82,6 +82,10 @@ struct Alert {
     std::optional<WallTime> restart_awaited_until{};
     std::string_view runbook_case{};  ///< see `Verdict::runbook_case`
     std::string all_clear{};  ///< how things stand after the fault: see `invariants::holds_again`
+    std::vector<std::string> data_sources{};  ///< see `Verdict::data_sources`
+    // A snapshot adds these: see changes_before.hpp.
+    std::vector<std::string> changed_before{};
+    std::string differs{};  ///< how its one node differs from its peers, as a sentence
 
     bool is_violated() const { return basis == Basis::violation; }
     bool lacks_repair() const { return basis == Basis::removed || basis == Basis::accepted; }

@@ -97,6 +97,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
                 input.text = verdict.text;
                 input.evidence = verdict.evidence;
                 input.runbook_case = verdict.runbook_case;
+                input.data_sources = verdict.data_sources;
                 input.nodes = verdict.culprits;
                 if (input.nodes.empty() && !verdict.node.empty() && !verdict.may_pass_on)
                     input.nodes = {verdict.node};

@@ -240,6 +240,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     alert.description = input.text;
     alert.evidence = input.evidence;
     alert.nodes = input.nodes;
+    alert.data_sources = input.data_sources;
     alert.runbook_case = input.runbook_case;
     update_cause(entry, input, now.mono);
     follow_planned_work(entry, input, now);

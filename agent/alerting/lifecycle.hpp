@@ -45,7 +45,8 @@ struct AlertInput {
     bool is_outage = false;                    ///< of a service
     std::optional<analysis::Series> series{};  ///< see `Verdict::series`
     std::vector<std::string> nodes{};          ///< see `Alert::nodes`
-    bool is_event = false;                     ///< see `Invariant::is_event`
+    std::vector<std::string> data_sources{};
+    bool is_event = false;  ///< see `Invariant::is_event`
     Absence absence{};
     std::string_view runbook_case{};  ///< see `Verdict::runbook_case`
     std::string all_clear{};          ///< see `Alert::all_clear`

@@ -16,6 +16,7 @@ NewestResults find_newest_results(const ClusterView& view, Monotonic now) {
         const auto* newest = history.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
         if (!newest || asked.node == cluster::whole_ensemble) return;
+        if (asked.check.is_about_changes) return;
         // This check also has an answer if all its queries were held back.
         if (newest->answer && asked.check.id == cluster::checks::broker_data_sources.id) return;
         // Silence counts from when we asked. So an answer that came while we waited is newer.

@@ -136,6 +136,9 @@ struct CheckInfo {
     std::uint8_t answers_kept = 1;  ///< how many in a row the rules compare
     /// All nodes give nearly the same long answer, so a recording has only the differences.
     bool is_alike_on_all_nodes = false;
+    /// It only shows what people have changed. So its answer says nothing about the node's health,
+    /// and a missing right for it raises no alert.
+    bool is_about_changes = false;
     Signal signal = is_liveness ? Signal::liveness : Signal::none;
 
     bool may_block() const { return request.cost != Cost::from_memory; }

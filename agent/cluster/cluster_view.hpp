@@ -8,6 +8,8 @@
 
 #include "base/boxed.hpp"
 #include "base/certificate.hpp"
+#include "cluster/changes/change_log.hpp"
+#include "cluster/changes/last_seen.hpp"
 #include "cluster/discovery/server_list.hpp"
 #include "cluster/druid/druid_view.hpp"
 #include "cluster/evidence.hpp"
@@ -77,6 +79,8 @@ struct ClusterView {
     std::map<std::string, std::string> same_hosts{};
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
     Restarts restarts{};
+    CopyOnWrite<LastSeen> last_seen{LastSeen()};
+    CopyOnWrite<ChangeLog> changes{};  ///< empty until the first change
     RecentFailures recent_failures{};
     std::vector<UnknownVerdict> unknown_verdicts{};  ///< of the last evaluation
     FailingChecks failing_checks{};                  ///< of the last evaluation

@@ -107,6 +107,24 @@ struct AnswerRecorder {
         return node.clock.record(seen);
     }
 
+    template <class Node>
+    bool record(Node& node, const Check<Node, ProcessSettings>& check,
+                const Observation<ProcessSettings>& seen) const {
+        effects.suspect.reset();
+        return check.of(node)->record(seen);
+    }
+
+    /// Each file of a recording begins with the last answer again.
+    bool record(Master& master, const Check<Master, SeenChanges>& check,
+                const Observation<SeenChanges>& seen) const {
+        effects.suspect.reset();
+        const auto* last = check.of(master)->last_answer();
+        if (seen.answer && (!last || *last->answer != *seen.answer)) {
+            for (const auto& change : seen.answer->changes) view.changes.edit().add(change);
+        }
+        return check.of(master)->record(seen);
+    }
+
     bool record(NamedQuery& query, const Check<NamedQuery, QueryRound>&,
                 const Observation<QueryRound>& seen) const {
         effects.suspect.reset();

@@ -66,6 +66,11 @@ struct Poll {
     /// to ask.
     PollInterval lookups{10min, 10min};
 
+    /// The version and the settings of each process of Druid.
+    PollInterval process_settings{1h, 1h};
+    /// The longest time between two reads of a configuration. `MasterProbe` decides when to ask.
+    PollInterval leader_settings{10min, 10min};
+
     /// The row counts of one supervisor. `StatsSchedule` decides which one is asked.
     PollInterval supervisor_stats{1min, 1min};
 

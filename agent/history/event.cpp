@@ -48,6 +48,8 @@ std::string reported(const WindowChange& change) {
                         : fmt::format("Maintenance of {}.", describe(change.window));
 }
 
+std::string reported(const cluster::Change& change) { return describe(change); }
+
 }  // namespace
 
 Kind kind_of(const Event& event) {
@@ -55,6 +57,7 @@ Kind kind_of(const Event& event) {
         if (change->window.accepts_loss) return Kind::loss_accepted;
         return change->ended ? Kind::maintenance_ended : Kind::maintenance_began;
     }
+    if (std::holds_alternative<cluster::Change>(event.what)) return Kind::change;
     if (std::holds_alternative<PartsChange>(event.what)) return Kind::parts;
     if (std::holds_alternative<LeaderChange>(event.what)) return Kind::leader_change;
     if (std::holds_alternative<Overlap>(event.what)) return Kind::overlap;
@@ -86,6 +89,8 @@ std::string_view name_of(Kind kind) {
             return "maintenance_ended";
         case Kind::loss_accepted:
             return "loss_accepted";
+        case Kind::change:
+            return "change";
     }
     std::unreachable();
 }
@@ -103,7 +108,7 @@ std::string sentence(const Event& event) {
 bool matches(const Event& event, const Query& query) {
     return event.at >= query.from && event.at <= query.to &&
            (!query.cluster || event.cluster.empty() || event.cluster == *query.cluster) &&
-           (!query.kind || kind_of(event) == *query.kind);
+           (query.kind ? kind_of(event) == *query.kind : kind_of(event) != Kind::change);
 }
 
 }  // namespace druidwatch::history

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <variant>
 
+#include "cluster/changes/change.hpp"
 #include "cluster/evidence.hpp"
 #include "config/config.hpp"
 #include "history/parts.hpp"
@@ -78,7 +79,9 @@ struct Event {
     WallTime at;  ///< kept to the microsecond
     std::string cluster{};
     std::string tier{};
-    std::variant<LeaderChange, Overlap, AlertChange, AgentChange, PartsChange, WindowChange> what;
+    std::variant<LeaderChange, Overlap, AlertChange, AgentChange, PartsChange, WindowChange,
+                 cluster::Change>
+        what;
 
     bool operator==(const Event&) const = default;
 };
@@ -94,13 +97,15 @@ enum class Kind {
     maintenance_began,
     maintenance_ended,
     loss_accepted,
+    change,
 };
 
-/// The kinds that a `Query` finds. Only a `Scan` finds the changes of parts.
+/// The kinds that a `Query` finds. Only a `Scan` finds the changes of parts. A rolling restart has
+/// hundreds of the kind `change`, so only a query for that kind finds them.
 inline constexpr Kind all_kinds[] = {
-    Kind::leader_change,     Kind::overlap,           Kind::alert_fired,
-    Kind::alert_resolved,    Kind::agent_started,     Kind::agent_stopped,
-    Kind::maintenance_began, Kind::maintenance_ended, Kind::loss_accepted};
+    Kind::leader_change, Kind::overlap,       Kind::alert_fired,       Kind::alert_resolved,
+    Kind::agent_started, Kind::agent_stopped, Kind::maintenance_began, Kind::maintenance_ended,
+    Kind::loss_accepted, Kind::change};
 
 Kind kind_of(const Event& event);
 std::string_view name_of(Kind kind);

@@ -52,6 +52,21 @@ json::object json_of(const AgentChange& change) {
 
 json::object json_of(const WindowChange& change) { return config::json_of(change.window); }
 
+/// Its time and its tier are those of the event.
+json::object json_of(const cluster::Change& change) {
+    json::object object{
+        {"kind", name_of(change.kind)},
+        {"action", boost::describe::enum_to_string(change.action, "")},
+        {"subject", change.subject},
+        {"data_source", change.data_source},
+        {"differences", json::array(change.differences.begin(), change.differences.end())},
+        {"further_differences", change.further_differences},
+        {"author", change.author},
+        {"comment", change.comment}};
+    if (change.not_before) object["not_before"] = to_microseconds(*change.not_before);
+    return object;
+}
+
 /// Release 0.4.0 has written only that of ingestion.
 std::string key_of_late_finding(std::size_t part) {
     return part == ingestion_part ? "found_late" : "found_late_" + std::string(part_names[part]);
@@ -137,6 +152,22 @@ AgentChange agent_change(const json::object& object, bool stopped) {
             .version = text(object, "version")};
 }
 
+cluster::Change change_of(const json::object& object, const Event& event) {
+    cluster::Change change{
+        .at = event.at,
+        .tier = parse_tier(event.tier).value_or(Tier::cluster),
+        .subject = text(object, "subject"),
+        .data_source = text(object, "data_source"),
+        .differences = json::value_to<std::vector<std::string>>(object.at("differences")),
+        .further_differences = object.at("further_differences").to_number<std::size_t>(),
+        .author = text(object, "author"),
+        .comment = text(object, "comment")};
+    boost::describe::enum_from_string(object.at("kind").as_string().c_str(), change.kind);
+    boost::describe::enum_from_string(object.at("action").as_string().c_str(), change.action);
+    if (object.contains("not_before")) change.not_before = time(object, "not_before");
+    return change;
+}
+
 ///     {"states": ["broken", "proved", ...], "description": "...", "incident": 1798919530000000,
 ///      "faults": [{"tier": "zookeeper", "name": "QuorumLost", "parts": 1, "critical": true, ...}]}
 PartsChange parts_change(const json::object& object) {
@@ -191,6 +222,9 @@ std::optional<Event> parse_event(WallTime at, Kind kind, std::string_view cluste
                 break;
             case Kind::parts:
                 event.what = parts_change(object);
+                break;
+            case Kind::change:
+                event.what = change_of(object, event);
                 break;
             case Kind::overlap:
                 event.what = overlap(object);

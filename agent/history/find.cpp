@@ -9,13 +9,14 @@ namespace {
 // One statement for each combination of filters, so that each can use its index.
 constexpr auto of_all =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
-    "AND kind != 'parts' ORDER BY at DESC, id DESC LIMIT ?3";
+    "AND kind NOT IN ('parts', 'change') ORDER BY at DESC, id DESC LIMIT ?3";
 constexpr auto of_kind =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
     "AND kind = ?4 ORDER BY at DESC, id DESC LIMIT ?3";
 constexpr auto of_cluster =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
-    "AND cluster IN (?4, '') AND kind != 'parts' ORDER BY at DESC, id DESC LIMIT ?3";
+    "AND cluster IN (?4, '') AND kind NOT IN ('parts', 'change') ORDER BY at DESC, id DESC LIMIT "
+    "?3";
 constexpr auto of_both =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
     "AND cluster IN (?4, '') AND kind = ?5 ORDER BY at DESC, id DESC LIMIT ?3";

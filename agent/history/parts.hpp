@@ -16,6 +16,8 @@ inline constexpr std::array<std::string_view, 7> part_names{
     "zookeeper", "metadata", "coordinator", "overlord", "queries", "data", "ingestion"};
 
 inline constexpr std::size_t metadata_part = 1;
+inline constexpr std::size_t queries_part = 4;
+inline constexpr std::size_t data_part = 5;
 inline constexpr std::size_t ingestion_part = 6;
 
 template <class T>

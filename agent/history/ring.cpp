@@ -11,14 +11,15 @@ void Ring::add(std::span<const Event> events, WallTime now) {
             of_parts_.push_back(event);
         if (is_of_parts) continue;
         // An event can be reported late, as an overlap is. It still gets the place of its time.
-        const auto place = std::ranges::upper_bound(events_, event.at, {}, &Event::at);
-        events_.insert(place, event);
+        auto& kept = kind_of(event) == Kind::change ? changes_ : events_;
+        kept.insert(std::ranges::upper_bound(kept, event.at, {}, &Event::at), event);
     }
     const auto shorten = [now](std::deque<Event>& kept, std::size_t most, std::chrono::hours age) {
         while (!kept.empty() && (kept.size() > most || now - kept.front().at > age))
             kept.pop_front();
     };
     shorten(events_, capacity, span);
+    shorten(changes_, capacity, span);
     shorten(of_parts_, 4 * capacity, span + PartsChange::repeated_after);
 }
 
@@ -35,12 +36,14 @@ std::vector<Event> Ring::for_report() const {
         all.push_back(event);
     }
     add_others_until(WallTime::max());
+    all.insert(all.end(), changes_.begin(), changes_.end());
     return all;
 }
 
 Found Ring::find(const Query& query) const {
     Found found{.from_memory = true};
-    for (auto event = events_.rbegin(); event != events_.rend(); ++event) {
+    const auto& kept = query.kind == Kind::change ? changes_ : events_;
+    for (auto event = kept.rbegin(); event != kept.rend(); ++event) {
         if (!matches(*event, query)) continue;
         if (found.events.size() == query.limit) {
             found.more = true;

@@ -23,6 +23,7 @@ class Ring {
     std::deque<Event> events_;  ///< oldest first
     /// Changes of parts, starts and stops. They are apart, so that they push out no alert.
     std::deque<Event> of_parts_;
+    std::deque<Event> changes_;  ///< apart for the same reason; oldest first
 };
 
 }  // namespace druidwatch::history

@@ -1,5 +1,7 @@
 #include "incidents/incident.hpp"
 
+#include <fmt/ranges.h>
+
 #include "config/values.hpp"
 
 namespace druidwatch::incidents {
@@ -34,7 +36,67 @@ void add_once(std::vector<T>& all, const T& one) {
     if (std::ranges::find(all, one) == all.end()) all.push_back(one);
 }
 
+/// The cause may also be a warning that breaks no part, such as the dead leader for NoLeader.
+bool has_cause_among(const Fault& fault, const std::vector<Fault>& faults) {
+    const auto* row = invariants::find({fault.tier, fault.name});
+    return row && std::ranges::any_of(faults, [&](const Fault& other) {
+               const invariants::InvariantId id{other.tier, other.name};
+               return std::ranges::count(row->because_of, id) > 0;
+           });
+}
+
+/// `fault` is the fault of the course, as it is now.
+void add_to(FaultCourse& course, const Fault& fault) {
+    // After its cause, a consequence goes on for a while: ZooKeeper is back, and the masters elect.
+    constexpr Duration recovery = 1min;
+    if (fault.is_consequence) course.recovery_left = recovery;
+    auto& known = course.fault;
+    course.ended.reset();
+    // Before a hold is over, the nodes are only suspected.
+    if (!known.fires && (known.nodes.empty() || (fault.fires && !fault.nodes.empty())))
+        known.nodes = fault.nodes;
+    if (fault.fires) {
+        for (const auto& node : fault.nodes) add_once(known.nodes, node);
+    }
+    known.parts |= fault.parts;
+    known.is_critical = known.is_critical || fault.is_critical;
+    known.fires = known.fires || fault.fires;
+    known.is_intermittent = known.is_intermittent || fault.is_intermittent;
+}
+
 }  // namespace
+
+std::string FaultCourse::effect() const {
+    std::vector<std::string_view> sentences;
+    for (std::size_t part = 0; part < fault.parts.size(); ++part) {
+        if (fault.parts[part]) add_once(sentences, impact_on(part, {fault}));
+    }
+    if (sentences.empty()) return "Not known. The whole cluster may be down.";
+    return fmt::format("{}", fmt::join(sentences, " "));
+}
+
+Duration FaultCourse::harm() const {
+    constexpr int weight_of_queries = 10;
+    const bool hurts_queries =
+        fault.parts.none() || fault.parts[history::queries_part] || fault.parts[history::data_part];
+    return own_time * (hurts_queries ? weight_of_queries : 1);
+}
+
+std::string Incident::title() const {
+    const auto worst = std::ranges::min_element(faults, {}, &FaultCourse::rank_as_title);
+    return worst == faults.end() ? "" : summary_of(worst->fault);
+}
+
+std::vector<FaultCourse> Incident::own_faults() const {
+    constexpr Duration shortest = 5s;  // a failover passes through several faults
+    const auto worst = std::ranges::min_element(faults, {}, &FaultCourse::rank_as_title);
+    std::vector<FaultCourse> own;
+    std::ranges::copy_if(faults, std::back_inserter(own), [&](const FaultCourse& one) {
+        const bool is_small = !one.fault.fires && (worst->fault.fires || one.duration < shortest);
+        return &one == &*worst || (!is_small && one.harm() > 0s);
+    });
+    return own;
+}
 
 std::string Incident::id() const {
     auto time = rfc3339(began);
@@ -88,6 +150,15 @@ void IncidentBuilder::advance(WallTime to) {
             broken.emplace_back(elapsed() - passed, elapsed());
         broken.back().second = elapsed();
     }
+    for (auto& course : incident_.faults) {
+        if (!course.ended) course.duration += passed;
+    }
+    for (const auto own : own_courses_) {
+        auto& course = incident_.faults[own];
+        const auto recovering = std::min(passed, course.recovery_left);
+        course.recovery_left -= recovering;
+        course.own_time += passed - recovering;
+    }
     if (is_out_of_reach_) out_of_reach_until_ = elapsed();
     if (is_critical_) incident_.critical_until = to;
     if (has_fault_) last_fault_ = now_;
@@ -97,11 +168,13 @@ void IncidentBuilder::advance(WallTime to) {
 }
 
 void IncidentBuilder::take(WallTime at, const history::PartsChange& change) {
+    follow_split(at, change);
     advance(at - change.clock_jump);
     now_.at = at;
     has_fault_ = incidents::has_fault(change);
     take_states(change);
     take_faults(change);
+    follow_courses(change);
     // After the proof, only a new fault lets the incident go on. A missing answer does not.
     const bool are_all_proved =
         std::ranges::all_of(incident_.impacts,
@@ -110,11 +183,71 @@ void IncidentBuilder::take(WallTime at, const history::PartsChange& change) {
     const bool was_proved = incident_.is_end_proved;
     incident_.is_end_proved = !has_fault_ && (was_proved || are_all_proved);
     if (was_proved || !incident_.is_end_proved || incident_.impacts.empty()) return;
+    for (std::size_t part = 0; part < change.states.size(); ++part)
+        unproved_at_end_[part] = change.states[part] == PartState::unknown;
     auto end = out_of_reach_until_;
     for (const auto& impact : incident_.impacts)
         end = std::max(end, courses_[impact.part].proved_since);
     last_doubt_ -= elapsed() - end;
     incident_.duration -= elapsed() - end;
+}
+
+void IncidentBuilder::follow_split(WallTime at, const history::PartsChange& change) {
+    // A fault that comes and goes, or that is found late, was there during the small ones.
+    const bool reaches_back = change.found_late != history::PartsChange().found_late ||
+                              std::ranges::any_of(change.faults, &Fault::is_intermittent);
+    const auto before = std::exchange(split_, nullptr);
+    if (incident_.severity != Severity::info || reaches_back) return;
+    // A killed Historical first fails queries, and the agent proves only later that data is lost.
+    const auto is_new = [&](const Fault& one) { return (one.parts & unproved_at_end_).none(); };
+    const bool begins = incident_.is_end_proved && incidents::has_fault(change) &&
+                        std::ranges::all_of(change.faults, is_new);
+    if (!begins && !before) return;
+    auto split = begins ? Split{*this, {incident_.cluster, at, at}} : *before;
+    if (begins) split.small.close();
+    split.rest.take(at, change);
+    split_ = std::make_shared<Split>(std::move(split));
+}
+
+void IncidentBuilder::follow_courses(const history::PartsChange& change) {
+    const auto runbook = [](const Fault& one) {
+        return invariants::runbook_of({one.tier, one.name});
+    };
+    auto& courses = incident_.faults;
+    std::vector<std::size_t> present;
+    own_courses_.clear();
+    for (auto fault : change.faults) {
+        fault.is_consequence = fault.is_consequence && has_cause_among(fault, change.faults);
+        auto course = std::ranges::find(courses, runbook(fault),
+                                        [&](const FaultCourse& one) { return runbook(one.fault); });
+        if (course == courses.end()) course = courses.insert(course, {fault, now_.at});
+        add_to(*course, fault);
+        for (std::size_t part = 0; part < fault.parts.size(); ++part) {
+            const auto late = std::min<Duration>(change.found_late[part], now_.after_beginning);
+            if (!fault.parts[part] || late <= course->duration) continue;
+            course->own_time += fault.is_consequence ? 0s : late - course->duration;
+            course->duration = late;
+            course->began = std::min(course->began, now_.at - late);
+        }
+        present.push_back(static_cast<std::size_t>(course - courses.begin()));
+        if (!fault.is_consequence) add_once(own_courses_, present.back());
+    }
+    for (std::size_t i = 0; i < courses.size(); ++i) {
+        if (std::ranges::count(present, i) == 0) end_course(courses[i]);
+    }
+}
+
+/// A late finding may show that the parts have worked sooner.
+void IncidentBuilder::end_course(FaultCourse& course) const {
+    course.ended = course.ended.value_or(now_.at);
+    if (course.fault.parts.none()) return;
+    Duration longest{};
+    for (const auto& impact : incident_.impacts) {
+        if (course.fault.parts[impact.part]) longest = std::max(longest, impact.broken_for);
+    }
+    if (longest >= course.duration) return;
+    *course.ended -= std::exchange(course.duration, longest) - longest;
+    course.own_time = std::min(course.own_time, longest);
 }
 
 void IncidentBuilder::date_back(WallTime began) {
@@ -187,6 +320,7 @@ void IncidentBuilder::take_faults(const history::PartsChange& change) {
 void IncidentBuilder::close() {
     incident_.ended = incident_.is_end_proved ? last_doubt_ : last_fault_.at;
     if (!incident_.is_end_proved) incident_.duration = last_fault_.after_beginning;
+    for (auto& course : incident_.faults) end_course(course);
 }
 
 }  // namespace druidwatch::incidents

@@ -17,6 +17,23 @@ struct Impact {
     PartState state = PartState::broken;  ///< the last one
 };
 
+/// One fault of an incident. The faults with one runbook need one repair, so they count as one.
+struct FaultCourse {
+    Fault fault;  ///< with all parts and culprits that it has had
+    WallTime began{};
+    std::optional<WallTime> ended{};
+    Duration duration{};
+    Duration own_time{};       ///< the part of `duration` in which no other fault explained it
+    Duration recovery_left{};  ///< for this time, a cause that has ended still explains it
+
+    /// What users lose by it, in sentences.
+    std::string effect() const;
+    /// For how long it has hurt users, with a higher weight for what queries see.
+    Duration harm() const;
+    /// The fault with the lowest rank gives the incident its title.
+    auto rank_as_title() const { return std::tuple(!fault.fires, !fault.is_critical, -harm()); }
+};
+
 /// The time from the break of a part until all broken parts are proved again.
 struct Incident {
     std::string cluster;
@@ -32,10 +49,16 @@ struct Incident {
     std::vector<Impact> impacts{};
     std::vector<std::string> nodes{};
     std::vector<const invariants::Invariant*> fired{};  ///< the rows of its faults that fired
-    WallTime critical_until{};  ///< the last moment of a critical fault that fired
+    WallTime critical_until{};          ///< the last moment of a critical fault that fired
+    std::vector<FaultCourse> faults{};  ///< in the order in which they began
 
     /// "production-20270102T195210Z"
     std::string id() const;
+    /// The summary of the fault that has hurt users most; empty if it has no fault.
+    std::string title() const;
+    /// Without the mere consequences, and without faults that have ended soon or beside one that
+    /// has fired.
+    std::vector<FaultCourse> own_faults() const;
     /// Whether a part that broke has this state now.
     bool has(PartState state) const {
         return std::ranges::count(impacts, state, &Impact::state) > 0;
@@ -68,6 +91,12 @@ class IncidentBuilder {
     /// The incident ends at its proof. Without a proof, it ends with its last fault.
     void close();
 
+    /// For example, queries wait for 3 s, and 20 s later the primary dies. Both are one incident
+    /// while nothing fires. When the second fault fires, the incident is split into these two.
+    struct Split;
+    /// nullptr unless small faults had ended by proof before the last fault began.
+    const Split* split() const { return split_.get(); }
+
     bool has_fault() const { return has_fault_; }
     const Incident& incident() const { return incident_; }
 
@@ -88,6 +117,9 @@ class IncidentBuilder {
     void revise(Impact& impact, Duration time);
     void take_faults(const history::PartsChange& change);
     void take_states(const history::PartsChange& change);
+    void follow_split(WallTime at, const history::PartsChange& change);
+    void follow_courses(const history::PartsChange& change);
+    void end_course(FaultCourse& course) const;
 
     Incident incident_;
     Moment now_;
@@ -99,7 +131,15 @@ class IncidentBuilder {
     Duration origin_{};  ///< the first known beginning, counted from the true beginning
     history::ByPart<Course> courses_{};
     bool is_out_of_reach_ = false;
-    Duration out_of_reach_until_{};  ///< counted from `origin_`
+    Duration out_of_reach_until_{};         ///< counted from `origin_`
+    std::vector<std::size_t> own_courses_;  ///< of `faults`: present, and explained by no other one
+    history::PartSet unproved_at_end_;      ///< the other parts, when the end was proved
+    std::shared_ptr<const Split> split_;
+};
+
+struct IncidentBuilder::Split {
+    IncidentBuilder small;  ///< closed
+    IncidentBuilder rest;
 };
 
 /// Whether a part is broken, or the whole cluster is out of reach.

@@ -4,6 +4,7 @@
 
 #include <fmt/ranges.h>
 
+#include "base/stable_sort.hpp"
 #include "config/maintenance.hpp"
 #include "incidents/tracker.hpp"
 
@@ -79,8 +80,7 @@ std::string describe_late_finding(std::size_t part, PartState state, Duration la
 std::string describe_event(const history::Event& event) {
     const auto* alert = std::get_if<history::AlertChange>(&event.what);
     if (!alert) return fmt::format("{}: {}", event.tier, sentence(event));
-    const auto name = fmt::format("{} ({}{}{})", invariants::alert_name(alert->name), event.tier,
-                                  alert->node.empty() ? "" : " ", alert->node);
+    const auto name = name_in_timeline(alert->name, event.tier, alert->node);
     return alert->resolved
                ? name + " resolves."
                : fmt::format("{} fires as {}: {}", name, alert->severity, alert->description);
@@ -112,6 +112,11 @@ std::pair<WallTime, WallTime> reach_of(const Incident& incident) {
     return {first - 1s, last + Tracker::calm - 1s};
 }
 
+std::string name_in_timeline(std::string_view name, std::string_view tier, std::string_view node) {
+    return fmt::format("{} ({}{}{})", invariants::alert_name(name), tier, node.empty() ? "" : " ",
+                       node);
+}
+
 void ReportBuilder::take(const history::Event& event) {
     const auto& query = report_.query;
     if (const auto* agent = std::get_if<history::AgentChange>(&event.what)) {
@@ -128,6 +133,8 @@ void ReportBuilder::take(const history::Event& event) {
     auto& cluster = clusters_[event.cluster];
     if (const auto* parts = std::get_if<PartsChange>(&event.what))
         return change_parts(event.cluster, cluster, event.at, *parts);
+    if (const auto* change = std::get_if<cluster::Change>(&event.what))
+        return take_change(cluster, *change);
     if (std::holds_alternative<history::AlertChange>(event.what)) take_alert(cluster, event);
     if (!is_wanted(cluster, event.at)) return;
     if (const auto* change = std::get_if<history::LeaderChange>(&event.what))
@@ -143,6 +150,27 @@ bool ReportBuilder::is_wanted(const Cluster& cluster, WallTime at) const {
     return query.content >= Content::list &&
            (at - PartsChange::latest_finding <= query.to ||
             (cluster.open && cluster.open->incident().began <= query.to));
+}
+
+void ReportBuilder::take_change(Cluster& cluster, const cluster::Change& change) const {
+    const auto& query = report_.query;
+    auto& changes = cluster.report.changes;
+    if (query.content != Content::timeline) {
+        if (query.content >= Content::list && change.at >= query.from && change.at <= query.to)
+            changes.push_back(change);
+        return;
+    }
+    const bool is_process = change.kind == cluster::Change::Kind::process;
+    const bool is_back = is_process && change.action == cluster::Change::Action::started &&
+                         cluster.stopped.erase(change.subject) > 0;
+    const auto& ended = cluster.report.incidents;
+    // Without a disk, the changes come after all other events.
+    const bool is_in_incident =
+        !ended.empty() && change.at <= reach_of(ended.back().incident()).second;
+    if (!is_back && !is_in_incident && !is_wanted(cluster, change.at)) return;
+    changes.push_back(change);
+    if (is_process && change.action == cluster::Change::Action::stopped)
+        cluster.stopped.insert(change.subject);
 }
 
 void ReportBuilder::take_window(const history::Event& event, const config::Maintenance& window) {
@@ -188,6 +216,13 @@ void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, Wall
     auto& open = cluster.open;
     if (open && parts.incident && parts.found_late != PartsChange().found_late)
         open->date_back(*parts.incident);
+    if (const auto* split = open ? open->split() : nullptr;
+        split && parts.incident == split->rest.incident().began) {
+        auto [small, rest] = *split;
+        open = std::move(small);
+        keep_incident(cluster);
+        open = std::move(rest);
+    }
     if (open && parts.incident != open->incident().began) {
         open->close();
         keep_incident(cluster);
@@ -256,6 +291,7 @@ Report ReportBuilder::finish(WallTime now) && {
         sort_by_time(report.alerts);
         sort_by_time(report.failovers);
         sort_by_time(report.timeline);
+        stable_sort_by(report.changes, &cluster::Change::at);
     }
     return std::move(report_);
 }

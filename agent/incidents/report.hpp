@@ -2,6 +2,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 
 #include "incidents/incident.hpp"
 #include "incidents/state_times.hpp"
@@ -56,6 +57,7 @@ struct FiredAlert {
 struct TimelineEntry {
     WallTime at;
     std::string text;
+    bool is_change = false;
 };
 
 /// What happened to one cluster in a period. All lists are ordered by time.
@@ -65,7 +67,8 @@ struct ClusterReport {
     /// These may reach beyond the period. `during` selects those of an incident.
     std::deque<Failover> failovers;
     std::deque<FiredAlert> alerts;
-    std::deque<TimelineEntry> timeline;
+    std::deque<TimelineEntry> timeline;  ///< without the changes
+    std::deque<cluster::Change> changes;
 };
 
 struct Report {
@@ -81,6 +84,9 @@ struct Report {
 
 /// The times between which an alert or a failover belongs to the incident.
 std::pair<WallTime, WallTime> reach_of(const Incident& incident);
+
+/// "DruidHaNoLeader (overlord)"
+std::string name_in_timeline(std::string_view name, std::string_view tier, std::string_view node);
 
 template <class T>
 auto during(const Incident& incident, const std::deque<T>& all) {
@@ -114,6 +120,7 @@ class ReportBuilder {
         history::ByPart<std::vector<PartReport::Span>> revisable;
         /// By tier, name and node; points into `report.alerts`.
         std::map<std::tuple<Tier, std::string, std::string>, FiredAlert*> firing;
+        std::set<std::string> stopped;  ///< the processes whose start a timeline waits for
     };
 
     void change_parts(const std::string& name, Cluster& cluster, WallTime at,
@@ -123,6 +130,7 @@ class ReportBuilder {
     void keep_incident(Cluster& cluster) const;
     void take_window(const history::Event& event, const config::Maintenance& window);
     void take_alert(Cluster& cluster, const history::Event& event) const;
+    void take_change(Cluster& cluster, const cluster::Change& change) const;
     bool is_wanted(const Cluster& cluster, WallTime at) const;
 
     Report report_;

@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "config/maintenance.hpp"
+#include "incidents/timeline.hpp"
 
 namespace druidwatch::incidents {
 namespace {
@@ -67,6 +68,26 @@ json::object failover_json(const Failover& failover, std::string_view cluster) {
             {"to", failover.to},          {"gap_seconds", in_seconds(failover.gap)}};
 }
 
+json::object change_json(const cluster::ChangeLine& line, std::string_view cluster) {
+    return {{"at", rfc3339(line.at)},
+            {"until", rfc3339(line.until)},
+            {"druid_cluster", cluster},
+            {"kind", name_of(line.kind)},
+            {"text", line.text}};
+}
+
+json::object fault_json(const FaultCourse& course) {
+    const auto& fault = course.fault;
+    return {{"alert", invariants::alert_name(fault.name)},
+            {"tier", name_of(fault.tier)},
+            {"summary", summary_of(fault)},
+            {"began", rfc3339(course.began)},
+            {"ended", time_or_null(course.ended)},
+            {"duration_seconds", in_seconds(course.duration)},
+            {"nodes", json::value_from(fault.nodes)},
+            {"effect", course.effect()}};
+}
+
 json::object brief_json(const Incident& incident) {
     json::value cause;
     if (const auto& fault = incident.cause)
@@ -83,6 +104,7 @@ json::object brief_json(const Incident& incident) {
             {"is_end_proved", incident.is_end_proved},
             {"duration_seconds", in_seconds(incident.duration)},
             {"severity", name_of(incident.severity)},
+            {"title", incident.title()},
             {"probable_cause", std::move(cause)},
             {"parts", std::move(parts)}};
 }
@@ -91,6 +113,8 @@ json::object json_of(const Incident& incident, const ClusterReport& cluster) {
     auto object = brief_json(incident);
     if (incident.cause) object["probable_cause"].as_object()["description"] = incident.description;
     object["nodes"] = json::value_from(incident.nodes);
+    auto& faults = object["faults"].emplace_array();
+    for (const auto& course : incident.own_faults()) faults.push_back(fault_json(course));
     auto& impacts = object["impact"].emplace_array();
     for (const auto& [part, text, broken_for, state] : incident.impacts)
         impacts.push_back(
@@ -147,7 +171,12 @@ std::string incidents_document(const Report& report, std::size_t limit) {
     const bool is_brief = report.query.content == ReportQuery::Content::list;
     std::vector<Element> incidents;
     std::vector<Element> failovers;
+    std::vector<Element> changes;
     for (const auto& [name, cluster] : report.clusters) {
+        std::vector<const cluster::Change*> all;
+        for (const auto& change : cluster.changes) all.push_back(&change);
+        for (const auto& line : lines_of(std::move(all)))
+            changes.push_back({line.at, [line, &name] { return change_json(line, name); }});
         for (const auto& one : cluster.incidents)
             incidents.push_back({one.incident().began, [&] {
                                      return is_brief ? brief_json(one.incident())
@@ -170,6 +199,7 @@ std::string incidents_document(const Report& report, std::size_t limit) {
     document.reserve(std::min(incidents.size(), limit) * usual_bytes);
     append_newest(document, "incidents", incidents, limit);
     append_newest(document, "failovers", failovers, limit);
+    append_newest(document, "changes", changes, limit);
     append_newest(document, "windows", windows, limit);
     document += '}';
     return document;
@@ -181,8 +211,9 @@ std::optional<json::object> incident_json(const Report& report, std::string_view
             if (one.incident().id() != id) continue;
             auto object = json_of(one.incident(), cluster);
             auto& timeline = object["timeline"].emplace_array();
-            for (const auto& [at, text] : during(one.incident(), cluster.timeline))
-                timeline.push_back(json::object{{"at", rfc3339(at)}, {"text", text}});
+            for (const auto& [at, text, is_change] : timeline_of(one.incident(), cluster))
+                timeline.push_back(
+                    json::object{{"at", rfc3339(at)}, {"text", text}, {"is_change", is_change}});
             return object;
         }
     }

@@ -21,6 +21,9 @@ std::optional<history::Event> Tracker::observe(
         if (began < at && incident()->severity == invariants::Severity::info)
             builder_->date_back(began);
         builder_->take(at, parts);
+        if (const auto* split = builder_->split();
+            split && incident()->severity != invariants::Severity::info)
+            builder_ = IncidentBuilder(split->rest);
         if (is_over(may_return, now.mono)) {
             builder_->close();
             late_findings_ = {};

@@ -36,6 +36,7 @@
 #include "invariants/target_unknown.hpp"
 #include "invariants/unknown_verdicts.hpp"
 #include "invariants/unreachable.hpp"
+#include "invariants/versions.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::invariants {
@@ -316,6 +317,14 @@ std::vector<Invariant> of_cluster() {
          .phrase = "has clocks that differ",
          .applies_to = has_druid_section,
          .rule = rule<clocks_differ>},
+        {.id = {Tier::cluster, "VersionsDiffer"},
+         .severity = warning,
+         .hold = 1min,
+         .found_after = upgrade_takes,
+         .summary = "The versions of Druid's processes differ.",
+         .phrase = "has several versions of Druid",
+         .applies_to = has_druid_section,
+         .rule = rule<versions_differ>},
         named_query_fails_row(other_query_fails),
     };
 }

@@ -128,7 +128,7 @@ GapsByNode refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic 
     GapsByNode gaps;
     const bool has_historicals = view.druid && watches_historicals(*view.druid);
     for_each_history(view, [&](const cluster::CheckId& asked, const auto& history) {
-        if (!history.failing_since()) return;
+        if (!history.failing_since() || asked.check.is_about_changes) return;
         if (asked.check.tier == Tier::historical && !has_historicals) return;
         if (asked.check.tier == Tier::router && is_switched_off(history.failure(now))) return;
         // They matter only to ViewDiverges, which says then that they are not known.

@@ -71,6 +71,8 @@ struct Verdict {
     /// For `violated`: the nodes to repair, such as the false leader. Empty if `node` says that, or
     /// if the evidence does not.
     std::vector<std::string> culprits{};
+    /// For `violated`: the data sources that it is about, unless `node` says that.
+    std::vector<std::string> data_sources{};
     /// For `violated`: `node` may only pass on the failure of another node. So it is no culprit,
     /// also if `culprits` is empty.
     bool may_pass_on = false;
@@ -85,6 +87,10 @@ struct Verdict {
     }
     Verdict blaming(std::vector<std::string> nodes) && {
         culprits = std::move(nodes);
+        return std::move(*this);
+    }
+    Verdict about(std::vector<std::string> its_data_sources) && {
+        data_sources = std::move(its_data_sources);
         return std::move(*this);
     }
     Verdict in_case(std::string_view name) && {

@@ -93,6 +93,8 @@ void ClusterMonitor::use_settings(const config::Cluster& cluster, SettingsPtr ne
             setup_.druid, druid_dependencies(cluster, known_, settings, shared_.gates));
         const auto& druid = setup_.druid;
         if (old && druid) druid->caller.query_timeout = old->caller.query_timeout;
+        if (old && druid && was.druid->coordinators == cluster.druid->coordinators)
+            druid->known_settings = old->known_settings;
         if (old && old->samples && druid && druid->samples)
             druid->samples->take_samples_of(*old->samples);
     }

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "alerting/changes_before.hpp"
 #include "analysis/lost_hosts.hpp"
 #include "analysis/restarts.hpp"
 #include "base/masking.hpp"
@@ -17,6 +18,7 @@
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/unknown_verdicts.hpp"
 #include "watch/accepted_losses.hpp"
+#include "watch/follow_changes.hpp"
 #include "watch/health.hpp"
 
 namespace druidwatch::watch {
@@ -39,6 +41,7 @@ ClusterState::ClusterState(const config::Cluster& cluster, const config::Global&
 cluster::Effects ClusterState::apply(Input input, Instant at) {
     std::visit([](auto& one) { mask_texts(one); }, input);  // an `Answer` is masked already
     const auto effects = std::visit([&](const auto& one) { return take(one, at); }, input);
+    has_news_ = has_news_ || effects.changed;
     if (recorded_) recorded_->push_back({view_.name, at, std::move(input)});
     return effects;
 }
@@ -160,6 +163,7 @@ bool ClusterState::evaluate(Instant now) {
     const analysis::Facts facts(view_, now.mono);
     view_.lost_hosts = analysis::lost_hosts(facts);
     view_.restarts = analysis::follow_restarts(facts);
+    if (std::exchange(has_news_, false)) follow_changes(view_, facts, now);
     if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, facts);
     auto drafts = invariants::apply_rules(facts);
     for (const auto id : invariants::ServiceStates(view_.recent_failures, facts).step(drafts))
@@ -256,6 +260,7 @@ ClusterSnapshot ClusterState::snapshot(Instant now) const {
     auto headroom = invariants::headroom({view_, now.mono});
     auto its_alerts = alerts();
     for (auto& alert : its_alerts) alerting::apply_windows(windows_, alert, now.wall);
+    alerting::add_changes_before(its_alerts, view_);
     auto health = health_of(view_, evaluated_.rows(), headroom, its_alerts, now);
     const auto in_maintenance = parts_in_maintenance(view_.name, health, its_alerts,
                                                      alerting::open_windows(windows_, now.wall));

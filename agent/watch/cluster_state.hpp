@@ -96,6 +96,7 @@ class ClusterState {
     config::Global global_;
     cluster::ClusterView view_;
     InputEvents* recorded_ = nullptr;
+    bool has_news_ = false;  ///< an input has changed the view since the last evaluation
     std::vector<config::Override> overrides_;
     alerting::Windows windows_;
     std::size_t windows_of_file_ = 0;

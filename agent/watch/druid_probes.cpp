@@ -121,7 +121,9 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
         .view = [known]() -> const cluster::DruidView& { return *known->view().druid; },
         .samples = cluster.druid->sample_queries && !is_probe
                        ? std::make_shared<probes::druid::SamplePlan>()
-                       : nullptr});
+                       : nullptr,
+        .known_settings =
+            settings.is_awaited() ? nullptr : std::make_shared<cluster::KnownSettings>()});
 }
 
 void add_named_query_probes(const ProbeSetup& setup, TierProbes& probes) {

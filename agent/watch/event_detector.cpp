@@ -85,6 +85,7 @@ std::vector<Event> EventDetector::new_events(const Snapshot& snapshot) {
         if (is_the_same) continue;  // most clusters do not change between two snapshots
         const auto& view = cluster.view;
         auto& seen = clusters_[view.name];
+        note_changes(view, snapshot.taken.wall, seen, events);
         note_failovers(view, seen, events);
         note_ensemble(view, snapshot.taken.mono, seen, events);
         note_alerts(cluster.alerts, events);
@@ -97,6 +98,20 @@ std::vector<Event> EventDetector::new_events(const Snapshot& snapshot) {
     }
     note_alerts(snapshot.other_alerts, events);
     return events;
+}
+
+void EventDetector::note_changes(const ClusterView& view, WallTime now, ClusterSeen& seen,
+                                 Events& events) {
+    if (std::exchange(seen.watch_began, view.started) != view.started) seen.changes = 0;
+    if (!view.changes) return;
+    for (const auto& one :
+         view.changes->since(std::exchange(seen.changes, view.changes->total()))) {
+        if (auto change = seen.quota.admit(one, now))
+            events.push_back({.at = change->at,
+                              .cluster = view.name,
+                              .tier = std::string(name_of(change->tier)),
+                              .what = *std::move(change)});
+    }
 }
 
 void EventDetector::note_failovers(const ClusterView& view, ClusterSeen& seen, Events& events) {

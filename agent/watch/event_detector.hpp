@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "history/change_quota.hpp"
 #include "history/event.hpp"
 #include "watch/snapshot.hpp"
 
@@ -44,11 +45,16 @@ class EventDetector {
         std::array<RoleSeen, 2> roles{};
         Monotonic database_failovers_until{};
         std::optional<EnsembleLeader> leader{};
+        Instant watch_began{};
+        std::size_t changes = 0;  ///< `ChangeLog::total` of that watch
+        history::ChangeQuota quota{};
     };
 
     static void note_failovers(const cluster::ClusterView& view, ClusterSeen& seen, Events& events);
     static void note_ensemble(const cluster::ClusterView& view, Monotonic now, ClusterSeen& seen,
                               Events& events);
+    static void note_changes(const cluster::ClusterView& view, WallTime now, ClusterSeen& seen,
+                             Events& events);
     static void note_overlaps(const ClusterSnapshot& known, Monotonic now, cluster::Role role,
                               RoleSeen& seen, Events& events);
     void note_alerts(const std::vector<alerting::Alert>& alerts, Events& events);

@@ -15,6 +15,10 @@ namespace {
 /// The row has the node's own answers. Its status decides whether it is down.
 void add_status(NodeRow& row, Tier tier, const analysis::Facts& facts) {
     if (!row.of_tier) return;
+    if (const auto* process = facts.view.last_seen->find(row.node)) {
+        row.version = process->version_name();
+        row.started = process->started;
+    }
     const bool is_role = tier == Tier::coordinator || tier == Tier::overlord;
     const auto status = facts.status_of(is_role ? Tier::master : tier, row.node);
     if (status.status == analysis::Status::down) {

@@ -11,6 +11,7 @@ RELEASED = """
 cluster      Unreachable              critical
 cluster      CertificateExpiring      warning
 cluster      ClocksDiffer             warning
+cluster      VersionsDiffer           warning
 cluster      NamedQueryFails †        warning
 zookeeper    QuorumLost               critical
 zookeeper    QuorumAtRisk             warning

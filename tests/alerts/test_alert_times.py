@@ -35,6 +35,7 @@ SCRAPED = {
 
 # The simulation can't show these times, so they are only compared with the hold. Each value says what comes before the hold.
 NOT_PLAYED = {
+    "cluster VersionsDiffer": "a day",
     "zookeeper MemberRemoved": "up to one interval of `membership` in config.hpp",
     "master HostIsLocalhost": "up to one interval of `znodes` in config.hpp",
     "coordinator FailoverSlow": "the whole failover, whose end is no step of a scenario",

@@ -28,7 +28,7 @@ target_link_options(fuzz_parsers PUBLIC -Wl,--gc-sections)
 target_include_directories(fuzz_parsers PUBLIC ${PROJECT_SOURCE_DIR}/agent
                                                ${PROJECT_SOURCE_DIR}/tests)
 target_precompile_headers(fuzz_parsers PRIVATE ${PROJECT_SOURCE_DIR}/cmake/model.hpp)
-target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url ZLIB::ZLIB yaml-cpp)
+target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url OpenSSL::Crypto ZLIB::ZLIB yaml-cpp)
 
 # A recording has a configuration, so its parser is instrumented, too. It is not optimised, because its
 # many templates would take minutes.

@@ -30,12 +30,28 @@ std::string describe_picture(const watch::Snapshot& snapshot, bool has_all_conne
                            : fmt::format("repair {}{}", fmt::join(repairs, ", "), others);
 }
 
+/// What these alerts say about changes. Without alerts: all changes.
+Words describe_changes(const watch::ClusterSnapshot& cluster, const Words& alerts) {
+    Words texts;
+    for (const auto& alert : cluster.alerts) {
+        if (std::ranges::count(alerts, alert.key.name) == 0) continue;
+        std::ranges::copy(alert.changed_before, std::back_inserter(texts));
+        if (!alert.differs.empty()) texts.push_back(alert.differs);
+    }
+    if (alerts.empty() && cluster.view.changes) {
+        std::vector<const cluster::Change*> all;
+        for (const auto& change : cluster.view.changes->recent()) all.push_back(&change);
+        for (auto& line : lines_of(std::move(all))) texts.push_back(std::move(line.text));
+    }
+    return texts.empty() ? Words{"none"} : texts;
+}
+
 }  // namespace
 
 bool Operator::is_command(const Step& step) {
-    constexpr std::string_view commands[] = {"status",      "picture",    "explain",
-                                             "check",       "ok-to-stop", "rolling-restart",
-                                             "maintenance", "accept-loss"};
+    constexpr std::string_view commands[] = {"status",      "picture",     "explain",
+                                             "check",       "ok-to-stop",  "rolling-restart",
+                                             "maintenance", "accept-loss", "changes"};
     return std::ranges::count(commands, step.verb) > 0;
 }
 
@@ -58,6 +74,9 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
         tell("picture", describe_picture(*agent->snapshot(), !command.words.empty()), world_.now);
     } else if (command.verb == "status") {
         tell("status", agent->snapshot()->clusters.front().health.sentence, world_.now);
+    } else if (command.verb == "changes") {
+        for (auto& text : describe_changes(agent->snapshot()->clusters.front(), command.words))
+            tell("changes", std::move(text), world_.now);
     } else if (command.verb == "maintenance") {
         begin_window(command, *agent);
     } else if (command.verb == "accept-loss") {

@@ -54,6 +54,8 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
         {"probable_cause", alert.probable_cause},
         {"probable_cause_text", invariants::describe_cause(alert.probable_cause)},
         {"related", invariants::describe_related(alert.key.tier, alert.probable_cause)},
+        {"changed_before", fmt::format("{}", fmt::join(alert.changed_before, "\n"))},
+        {"differs", alert.differs},
         {"agent", links.agent}};
     if (!is_watchdog(alert)) {
         annotations.emplace("violated_since", rfc3339(alert.violated_since));

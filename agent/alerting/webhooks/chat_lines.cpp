@@ -53,6 +53,12 @@ void add_first_step(const Alert& alert, const AgentLinks& links, std::vector<Cha
                          .link = {"Runbook", annotations_of(alert, links)["runbook_url"]}});
 }
 
+void add_changes(const Alert& alert, std::vector<ChatLine>& lines) {
+    for (const auto& change : alert.changed_before)
+        lines.push_back({.plain = "Changed before:", .quoted = harmless(change, 300)});
+    if (!alert.differs.empty()) lines.push_back({.quoted = harmless(alert.differs, 300)});
+}
+
 void add_lines(const NotifiedAlert& alert, const Notification& message, const AgentLinks& links,
                std::vector<ChatLine>& lines) {
     lines.push_back({.bold = title_of(alert, message), .quoted = harmless(alert.key.node)});
@@ -61,7 +67,10 @@ void add_lines(const NotifiedAlert& alert, const Notification& message, const Ag
         if (alert.is_withdrawn) lines.back().plain += ". " + why_withdrawn(alert);
         return add_all_clear(alert, lines);
     }
-    if (!message.is_brief) lines.push_back({.quoted = harmless(alert.description)});
+    if (!message.is_brief) {
+        lines.push_back({.quoted = harmless(alert.description)});
+        add_changes(alert, lines);
+    }
     add_first_step(alert, links, lines);
     lines.push_back({.plain = fmt::format("{}, fault since {}", identity_of(alert),
                                           rfc3339(alert.violated_since))});
@@ -130,7 +139,10 @@ void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLin
     if (faults.empty() || awaits_proof)
         return lines.push_back({.plain = "This fault has ended: " + alert.summary});
     add_nodes(faults.front().nodes, lines);
-    if (!is_brief) lines.push_back({.quoted = harmless(alert.description, 500)});
+    if (!is_brief) {
+        lines.push_back({.quoted = harmless(alert.description, 500)});
+        add_changes(alert, lines);
+    }
     add_first_step(alert, links, lines);
     for (const auto& other : faults | std::views::drop(1) | std::views::take(3)) {
         lines.push_back({.plain = "Also: " + other.summary});
@@ -140,9 +152,19 @@ void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLin
     }
 }
 
+/// The fault that hurt users most comes first.
+void add_each_fault(std::vector<incidents::FaultCourse> faults, std::vector<ChatLine>& lines) {
+    std::ranges::sort(faults, {}, &incidents::FaultCourse::rank_as_title);
+    for (const auto& one : faults | std::views::take(3)) {
+        lines.push_back({.plain = fmt::format("For {}: {} {}", human(one.duration),
+                                              incidents::summary_of(one.fault), one.effect())});
+        add_nodes(one.fault.nodes, lines);
+    }
+}
+
 void add_end_of_incident(const NotifiedAlert& alert, std::vector<ChatLine>& lines) {
     const auto& incident = alert.news->incident;
-    const auto cause = incident.cause ? incidents::summary_of(*incident.cause) : alert.summary;
+    const auto cause = incident.cause ? incident.title() : alert.summary;
     if (!incident.is_end_proved || alert.is_withdrawn) {
         lines.push_back({.bold = fmt::format("[CLOSED] {}: {}", alert.key.cluster, cause)});
         lines.push_back(
@@ -155,8 +177,12 @@ void add_end_of_incident(const NotifiedAlert& alert, std::vector<ChatLine>& line
     lines.push_back({.bold = fmt::format("[RESOLVED] {}: The incident is over after {}.",
                                          alert.key.cluster, human(incident.duration))});
     add_all_clear(alert, lines);
-    lines.push_back({.plain = "Probable cause: " + cause});
-    add_nodes(incident.nodes, lines);
+    if (auto faults = incident.own_faults(); faults.size() > 1) {
+        add_each_fault(std::move(faults), lines);
+    } else {
+        lines.push_back({.plain = "Probable cause: " + cause});
+        add_nodes(incident.nodes, lines);
+    }
     std::vector<std::string> parts;
     for (const auto& impact : incident.impacts)
         parts.push_back(

@@ -31,6 +31,7 @@ ApiWitness read_witness(const json::object& object) {
 }
 
 ApiAlert read_alert(const json::object& object) {
+    const auto* changes = object.if_contains("changed_before");
     return {.name = text_of(object, "alert"),
             .severity = text_of(object, "severity"),
             .cluster = text_of(object, "druid_cluster"),
@@ -46,7 +47,10 @@ ApiAlert read_alert(const json::object& object) {
             .evidence = each_of(object, "evidence", read_witness),
             .first_step = object.contains("first_step") ? text_of(object, "first_step") : "",
             .over_since = maybe_time_of(object, "over_since"),
-            .restart_awaited_until = maybe_time_of(object, "restart_awaited_until")};
+            .restart_awaited_until = maybe_time_of(object, "restart_awaited_until"),
+            .changed_before = changes ? json::value_to<std::vector<std::string>>(*changes)
+                                      : std::vector<std::string>(),
+            .differs = object.contains("differs") ? text_of(object, "differs") : ""};
 }
 
 ApiNode read_node(const json::object& object) {
@@ -59,7 +63,9 @@ ApiNode read_node(const json::object& object) {
         .query_seconds = maybe_number_of(object, "query_seconds"),
         .is_slow = object.contains("is_slow"),
         .last_answer = maybe_time_of(object, "last_answer_at"),
-        .in_maintenance = object.contains("in_maintenance") && object.at("in_maintenance") == true};
+        .in_maintenance = object.contains("in_maintenance") && object.at("in_maintenance") == true,
+        .version = object.contains("version") ? text_of(object, "version") : "",
+        .started = maybe_time_of(object, "started_at")};
     for (const auto& tier : object.at("leads").as_array()) {
         node.leads.emplace_back(tier.as_string());
     }

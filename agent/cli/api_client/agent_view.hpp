@@ -39,6 +39,8 @@ struct ApiAlert {
     std::string first_step{};              ///< empty from an older agent
     std::optional<WallTime> over_since{};  ///< set if the alert is only kept open
     std::optional<WallTime> restart_awaited_until{};
+    std::vector<std::string> changed_before{};
+    std::string differs{};
 
     /// `cause` in words.
     std::string related() const;
@@ -57,6 +59,8 @@ struct ApiNode {
     bool is_slow = false;
     std::optional<WallTime> last_answer;
     bool in_maintenance = false;
+    std::string version{};
+    std::optional<WallTime> started{};
 };
 
 /// One of Druid's tiers of Historicals.

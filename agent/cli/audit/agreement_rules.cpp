@@ -57,7 +57,7 @@ Outcome agree(Said all, std::string_view what) {
 
 Said time_zones(const AuditInput& input) {
     Said all;
-    for (const auto& [process, version, properties] : input.answers.processes) {
+    for (const auto& [process, version, properties, settings] : input.answers.processes) {
         const auto zone = properties.answer ? properties.answer->time_zone : std::string{};
         all.add(process.node, zone, said(process.node, properties, "user.timezone=" + zone));
     }
@@ -81,11 +81,11 @@ Outcome one_zookeeper(const AuditInput& input,
     const auto* announced = input.view().zookeeper
                                 ? input.view().zookeeper->announcements.evidence(input.now)
                                 : nullptr;
-    for (const auto& [process, version, properties] : input.answers.processes) {
+    for (const auto& [process, version, properties, settings] : input.answers.processes) {
         if (process.announced && properties.answer)
             its_names.insert(zookeeper_of(*properties.answer));
     }
-    for (const auto& [process, version, properties] : input.answers.processes) {
+    for (const auto& [process, version, properties, settings] : input.answers.processes) {
         if (!counts(process)) continue;
         const auto called = properties.answer ? zookeeper_of(*properties.answer) : std::string{};
         if (process.announced && announced) {
@@ -134,7 +134,7 @@ Outcome time_zone_is_utc(const AuditInput& input) {
 
 Outcome one_version(const AuditInput& input) {
     Said all;
-    for (const auto& [process, version, properties] : input.answers.processes) {
+    for (const auto& [process, version, properties, settings] : input.answers.processes) {
         const auto reported = version.answer ? *version.answer : std::string{};
         all.add(process.node, reported, said(process.node, version, "version " + reported));
     }

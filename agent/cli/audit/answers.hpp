@@ -24,6 +24,7 @@ struct ProcessAnswers {
     KnownProcess process;
     cluster::Observation<std::string> version;
     cluster::Observation<cluster::DruidProperties> properties;
+    cluster::SettingList settings{};  ///< of the same answer; empty if it has failed
 };
 
 /// The answers to requests through one balancer, each on a new connection.

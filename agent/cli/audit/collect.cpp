@@ -17,6 +17,19 @@ namespace {
 constexpr std::size_t requests_per_broker = 8;
 constexpr std::size_t most_requests = 64;
 
+/// One answer of `/status/properties`.
+struct BothViews {
+    cluster::DruidProperties known;
+    cluster::SettingList all;
+};
+
+Result<BothViews> parse_both(int status, std::string_view body) {
+    auto known = cluster::parse_properties(status, body);
+    if (!known) return std::unexpected(known.error());
+    const auto all = cluster::parse_process_properties(status, body);
+    return BothViews{*std::move(known), all ? all->settings : cluster::SettingList()};
+}
+
 /// Asks the processes and balancers of one cluster, and calls `finished` when all have answered.
 class Inquiry {
   public:
@@ -72,8 +85,15 @@ class Inquiry {
     net::Task<void> ask_process(ProcessAnswers& answers) {
         answers.version =
             co_await ask(answers.process.url, cluster::version_request, cluster::parse_version);
-        answers.properties = co_await ask(answers.process.url, cluster::properties_request,
-                                          cluster::parse_properties);
+        const auto seen =
+            co_await ask(answers.process.url, cluster::properties_request, parse_both);
+        answers.properties = {.asked = seen.asked, .answered = seen.answered};
+        if (seen.answer) {
+            answers.properties.answer = seen.answer->known;
+            answers.settings = seen.answer->all;
+        } else {
+            answers.properties.answer = std::unexpected(seen.answer.error());
+        }
         one_is_done();
     }
 

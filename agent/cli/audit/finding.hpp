@@ -38,6 +38,8 @@ struct ClusterAudit {
     std::vector<stopping::Part>
         losses{};           ///< of each host and zone; they don't change the exit status
     watch::GapList gaps{};  ///< nor do these
+    /// Nor these, by node: hosts may differ on purpose. See `cluster::differences_from_peers`.
+    std::map<std::string, std::vector<std::string>> differences{};
 
     std::size_t count(Compliance compliance) const;
 };

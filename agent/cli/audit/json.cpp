@@ -28,11 +28,16 @@ json::object object_of(const ClusterAudit& audit) {
             json::object{{"name", loss.name},
                          {"survives", name_of(loss.answer.outcome())},
                          {"objections", stopping::json_of(loss.answer).at("objections")}});
+    json::array differences;
+    for (const auto& [node, all] : audit.differences)
+        differences.push_back(
+            json::object{{"node", node}, {"differences", json::array(all.begin(), all.end())}});
     return {{"name", audit.cluster},
             {"kept", audit.count(Compliance::kept)},
             {"broken", audit.count(Compliance::broken)},
             {"unknown", audit.count(Compliance::unknown)},
             {"sentences", std::move(requirements)},
+            {"settings", std::move(differences)},
             {"losses", std::move(losses)},
             {"not_watched", exporters::gaps_json(audit.gaps)}};
 }

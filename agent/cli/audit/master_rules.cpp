@@ -64,7 +64,7 @@ Outcome one_store_of_masters(const AuditInput& input) {
     std::set<std::string> stores;
     std::vector<std::string> unreported;
     cluster::EvidenceList evidence;
-    for (const auto& [process, version, properties] : input.answers.processes) {
+    for (const auto& [process, version, properties, settings] : input.answers.processes) {
         if (!process.is_master()) continue;
         const auto store = properties.answer ? store_of(*properties.answer) : std::string{};
         evidence.push_back(analysis::said(process.node, properties, store));

@@ -14,7 +14,7 @@ using analysis::evidence_from_all;
 /// broken: Derby runs inside one Coordinator.
 Outcome without_nodes(const AuditInput& input) {
     cluster::EvidenceList derby;
-    for (const auto& [process, version, properties] : input.answers.processes) {
+    for (const auto& [process, version, properties, settings] : input.answers.processes) {
         if (!process.is_master() || !properties.answer) continue;
         if (properties.answer->storage_type != "derby") continue;
         derby.push_back(

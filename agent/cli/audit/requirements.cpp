@@ -124,12 +124,29 @@ const std::vector<Requirement>& requirements() {
     return table;
 }
 
+std::map<std::string, std::vector<std::string>> differences_of(const AuditAnswers& answers) {
+    const auto group_of = [](const ProcessAnswers& one) {
+        const auto& process = one.process;
+        const auto kind = process.is_master() || process.kinds.empty() ? "" : process.kinds.front();
+        return cluster::PeerGroups::group_of(kind, one.settings);
+    };
+    cluster::PeerGroups groups;
+    for (const auto& one : answers.processes) groups.add(group_of(one), one.settings);
+    std::map<std::string, std::vector<std::string>> by_node;
+    for (const auto& one : answers.processes) {
+        const auto& usual = groups.usual_beside(group_of(one), one.settings);
+        if (usual != one.settings)
+            by_node[one.process.node] = differences_from_peers(one.settings, usual);
+    }
+    return by_node;
+}
+
 }  // namespace
 
 ClusterAudit audit_cluster(const watch::ClusterSnapshot& cluster, const AuditAnswers& answers,
                            Monotonic now) {
     const AuditInput input{cluster, answers, now};
-    ClusterAudit audit{.cluster = cluster.view.name};
+    ClusterAudit audit{.cluster = cluster.view.name, .differences = differences_of(answers)};
     for (const auto& requirement : requirements()) {
         if (requirement.applies && !requirement.applies(input)) continue;
         auto outcome = requirement.rule(input);

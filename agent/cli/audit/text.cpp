@@ -75,6 +75,12 @@ std::string text_of(const ClusterAudit& audit) {
         source = finding.source;
         text += text_of(finding);
     }
+    if (!audit.differences.empty()) text += "\nWhich settings differ from those of the peers?\n";
+    for (const auto& [node, differences] : audit.differences) {
+        text += fmt::format("  {}\n", without_control_characters(node));
+        for (const auto& one : differences)
+            text += fmt::format("           {}\n", without_control_characters(one));
+    }
     if (!audit.losses.empty()) text += "\nDoes the cluster survive the loss of a host or a zone?\n";
     for (const auto& loss : audit.losses) text += text_of(loss);
     return text + '\n' + gap_text(audit.gaps);

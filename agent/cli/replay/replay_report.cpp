@@ -115,11 +115,13 @@ std::string replay_text(const Happened& happened, const Stretch& stretch, const 
         for (const auto& event : happened.firing) text += text_of_event(event, look);
         text += "After that:\n";
     }
-    const auto before = text.size();
+    bool has_more_than_changes = false;
     for (const auto& event : happened.events) {
-        if (stretch.has(event)) text += text_of_event(event, look);
+        if (!stretch.has(event)) continue;
+        text += text_of_event(event, look);
+        has_more_than_changes = has_more_than_changes || kind_of(event) != history::Kind::change;
     }
-    if (text.size() > before) return text;
+    if (has_more_than_changes) return text;
     const bool is_whole =
         happened.coverage.damage.empty() && happened.coverage.gaps(stretch).empty();
     return text +

@@ -55,7 +55,7 @@ TextDocument::Row incident_row(const json::object& incident) {
     return {text_of(incident, "id"),
             duration_at(incident, "duration_seconds") +
                 (incident.at("ended").is_null() ? ", open" : ""),
-            text_of(incident, "severity"), parts, cause_in(incident, "summary")};
+            text_of(incident, "severity"), parts, text_of(incident, "title")};
 }
 
 Rows failover_rows(const json::object& object) {
@@ -63,6 +63,25 @@ Rows failover_rows(const json::object& object) {
     for (const auto& one : objects_in(object, "failovers"))
         rows.push_back({time_at(one, "at"), text_of(one, "druid_cluster"), text_of(one, "tier"),
                         text_of(one, "from"), text_of(one, "to"), duration_at(one, "gap_seconds")});
+    return rows;
+}
+
+Rows change_rows(const json::object& object) {
+    Rows rows{{"time", "cluster", "change"}};
+    for (const auto& one : objects_in(object, "changes")) {
+        rows.push_back({time_at(one, "at"), text_of(one, "druid_cluster"), text_of(one, "text")});
+        if (time_of(one, "until") - time_of(one, "at") > 1min)
+            rows.back().back() +=
+                fmt::format(" That took {}.", human(time_of(one, "until") - time_of(one, "at")));
+    }
+    return rows;
+}
+
+Rows fault_rows(const json::object& incident) {
+    Rows rows{{"from", "for", "fault", "nodes", "effect on users"}};
+    for (const auto& one : objects_in(incident, "faults"))
+        rows.push_back({time_at(one, "began"), duration_at(one, "duration_seconds"),
+                        text_of(one, "summary"), names_at(one, "nodes"), text_of(one, "effect")});
     return rows;
 }
 
@@ -121,7 +140,7 @@ std::string availability_text(const json::object& availability, OutputFormat for
 
 std::string incident_list_text(const json::object& incidents, OutputFormat format) {
     TextDocument document(format == OutputFormat::markdown);
-    Rows rows{{"incident", "duration", "severity", "broken", "probable cause"}};
+    Rows rows{{"incident", "duration", "severity", "broken", "worst fault"}};
     for (const auto& one : objects_in(incidents, "incidents")) rows.push_back(incident_row(one));
     document.heading(2, fmt::format("Incidents: {}", rows.size() - 1));
     if (rows.size() > 1) {
@@ -129,9 +148,11 @@ std::string incident_list_text(const json::object& incidents, OutputFormat forma
         if (format == OutputFormat::text)
             document.paragraph("`druidwatch report INCIDENT` prints the timeline of an incident.");
     }
-    auto changes = failover_rows(incidents);
-    document.heading(2, fmt::format("Failovers: {}", changes.size() - 1));
-    if (changes.size() > 1) document.table(std::move(changes));
+    for (const auto& [title, table] :
+         {std::pair("Failovers", failover_rows(incidents)), {"Changes", change_rows(incidents)}}) {
+        document.heading(2, fmt::format("{}: {}", title, table.size() - 1));
+        if (table.size() > 1) document.table(table);
+    }
     if (auto windows = window_rows(incidents); windows.size() > 1) {
         document.heading(2, fmt::format("Maintenance windows: {}", windows.size() - 1));
         document.table(std::move(windows));
@@ -144,11 +165,17 @@ std::string incident_text(const json::object& incident, OutputFormat format) {
     document.heading(
         1, fmt::format("Incident {} ({})", text_of(incident, "id"), text_of(incident, "severity")));
     document.paragraph(period_of_incident(incident));
-    if (const auto cause = cause_in(incident, "summary"); !cause.empty())
-        document.paragraph(
-            fmt::format("Probable cause: {} ({})", cause, cause_in(incident, "alert")));
-    if (const auto nodes = names_at(incident, "nodes"); !nodes.empty())
-        document.paragraph("Nodes: " + nodes);
+    if (auto faults = fault_rows(incident);
+        faults.size() > 2 || text_of(incident, "title") != cause_in(incident, "summary")) {
+        document.paragraph("Worst fault: " + text_of(incident, "title"));
+        document.table(std::move(faults));
+    } else {
+        if (const auto cause = cause_in(incident, "summary"); !cause.empty())
+            document.paragraph(
+                fmt::format("Probable cause: {} ({})", cause, cause_in(incident, "alert")));
+        if (const auto nodes = names_at(incident, "nodes"); !nodes.empty())
+            document.paragraph("Nodes: " + nodes);
+    }
     Rows impacts{{"part", "broken for", "effect on users"}};
     for (const auto& one : objects_in(incident, "impact"))
         impacts.push_back(

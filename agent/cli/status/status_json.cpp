@@ -44,7 +44,9 @@ json::object json_of(const ApiNode& node) {
             {"lag_seconds", or_null(node.lag_seconds)},
             {"lag_bytes", or_null(node.lag_bytes)},
             {"query_seconds", or_null(node.query_seconds)},
-            {"is_slow", node.is_slow}};
+            {"is_slow", node.is_slow},
+            {"version", node.version},
+            {"started_at", node.started ? json::value(rfc3339(*node.started)) : nullptr}};
 }
 
 json::object json_of(const ApiTier& tier) {

@@ -40,6 +40,8 @@ Row row_of(const ApiNode& node, WallTime now) {
         add("query " + analysis::describe_query_time(std::chrono::round<milliseconds>(time)));
     }
     if (node.in_maintenance) add("in maintenance");
+    if (!node.version.empty()) add(without_control_characters(node.version));
+    if (node.started) add("started " + age_of(node.started, now));
     return {
         {"", "", without_control_characters(node.node),
          state_with_shape(node.is_slow ? "slow" : node.state), note, age_of(node.last_answer, now)},

@@ -34,6 +34,9 @@ std::string reported_of(const ApiAlert& alert, WallTime now, const Look& look) {
                         colour_of_severity(alert.severity), look) +
                 "\n";
     text += indented(alert.description, Colour::none, look);
+    for (const auto& change : alert.changed_before)
+        text += indented("Changed before: " + change, Colour::none, look);
+    if (!alert.differs.empty()) text += indented(alert.differs, Colour::none, look);
     if (!alert.first_step.empty())
         text += indented("First: " + alert.first_step, Colour::none, look);
     if (!alert.cause.empty()) text += indented(alert.related(), Colour::none, look);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/changes/process_settings.hpp"
 #include "cluster/data/lookups.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/new_connection.hpp"
@@ -23,6 +24,8 @@ struct Historical : Process {
     CopyOnWrite<QueryTimes> query_times{};   ///< empty until it has answered such a query
     ObservationHistory<Lookups> lookups{};
     ObservationHistory<bool> new_connection{};
+    ObservationHistory<ProcessSettings> own_version{};
+    ObservationHistory<ProcessSettings> own_properties{};
     ObservationHistory<OwnFailures> own_failures{};
     ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
@@ -83,6 +86,7 @@ template <>
 inline constexpr auto checks_of<Historical> =
     std::tie(checks::historical_readiness, checks::historical_storage, checks::historical_samples,
              checks::own_failures<Historical>, checks::clock<Historical>,
-             checks::historical_lookups, checks::new_connection<Historical>);
+             checks::historical_lookups, checks::new_connection<Historical>,
+             checks::process_version<Historical>, checks::process_properties<Historical>);
 
 }  // namespace druidwatch::cluster

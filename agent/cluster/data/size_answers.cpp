@@ -86,16 +86,18 @@ Result<RuleChange> parse_rule_change(int status, std::string_view body) {
     const auto document = parse_json(body);
     const auto* entries = document.if_array();
     if (entries && entries->empty()) return RuleChange();
-    const auto* info = entries ? object_at(entries->front(), "auditInfo") : nullptr;
+    const auto* info = entries ? object_at(entries->back(), "auditInfo") : nullptr;
     if (!info) return std::unexpected(unreadable(body));
-    const auto& entry = entries->front().get_object();
+    const auto& entry = entries->back().get_object();
     // Only Druid's console asks for an author. Druid 29 has added the name of the login.
     RuleChange change{.name = text_of(entry, "key"),
                       .at = time_at(entry, "auditTime", {}),
                       .comment = text_of(*info, "comment"),
-                      .rules = excerpt(string_at(entries->front(), "payload"), 300)};
+                      .rules = excerpt(string_at(entries->back(), "payload"), 300)};
     for (const auto* key : {"author", "identity", "ip"}) {
-        if (change.author.empty()) change.author = text_of(*info, key);
+        // Without security, each request has this identity (AllowAllAuthenticator.java).
+        if (change.author.empty() || change.author == "allowAll")
+            change.author = text_of(*info, key);
     }
     return change;
 }

@@ -64,8 +64,8 @@ BOOST_DESCRIBE_STRUCT(RuleChange, (), (name, at, author, comment, rules))
 /// "ann changed the rules of events at 2027-01-04 10:00:00 UTC ("save disk") to [...]"
 std::string describe(const RuleChange& change);
 
-/// Reads `rules/NAME/history?count=1`. The entry is only an addition to an alert, so the agent
-/// needs no right for it, and 403 counts as "no entry".
+/// Reads the last entry of `rules/NAME/history`, or of another audit log. The entry is only an
+/// addition, so the agent needs no right for it, and 403 counts as "no entry".
 ///
 ///     [{"key":"events","auditInfo":{"author":"ann","comment":"save disk","ip":"10.0.0.7"},
 ///       "payload":"[{\"type\":\"dropForever\"}]","auditTime":"2027-01-04T10:00:00.000Z"}]

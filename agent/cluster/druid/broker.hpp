@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/changes/process_settings.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/new_connection.hpp"
@@ -35,6 +36,8 @@ struct Broker : Process {
     ObservationHistory<SampleRound> large_samples{};
     ObservationHistory<SampleRound> segment_queries{};
     ObservationHistory<bool> new_connection{};
+    ObservationHistory<ProcessSettings> own_version{};
+    ObservationHistory<ProcessSettings> own_properties{};
     ObservationHistory<OwnFailures> own_failures{};
     ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
@@ -144,6 +147,7 @@ inline constexpr auto checks_of<Broker> =
              checks::broker_properties, checks::broker_tables, checks::broker_data_sources,
              checks::broker_storage, checks::sample_search, checks::broker_samples,
              checks::own_failures<Broker>, checks::clock<Broker>, checks::large_samples,
-             checks::segment_queries, checks::new_connection<Broker>);
+             checks::segment_queries, checks::new_connection<Broker>,
+             checks::process_version<Broker>, checks::process_properties<Broker>);
 
 }  // namespace druidwatch::cluster

@@ -281,4 +281,13 @@ std::optional<milliseconds> DruidView::wanted_session_timeout() const {
     return longest;
 }
 
+bool is_login_accepted(const DruidView& druid, Monotonic now) {
+    const auto answers_query = [&](const auto& one) { return one.query.current(now) != nullptr; };
+    const auto shows_properties = [&](const Master& one) { return one.properties.current(now); };
+    return std::ranges::any_of(druid.brokers, answers_query) ||
+           std::ranges::any_of(druid.routers, answers_query) ||
+           std::ranges::any_of(druid.balancers, answers_query) ||
+           std::ranges::any_of(druid.masters, shows_properties);
+}
+
 }  // namespace druidwatch::cluster

@@ -200,6 +200,9 @@ struct DruidView : DiscoveryState {
                                    const std::optional<TimeWithoutLead>& next) const;
 };
 
+/// Whether a node has lately answered a request that needs a login.
+bool is_login_accepted(const DruidView& druid, Monotonic now);
+
 /// Calls `visit(nodes)` for each kind of node.
 template <class View, class Visit>
 void for_each_kind(View& view, Visit visit) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "cluster/changes/config_answers.hpp"
+#include "cluster/changes/process_settings.hpp"
 #include "cluster/data/size_answers.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/master_answers.hpp"
@@ -88,11 +90,19 @@ struct Master : Process {
     // `BatchTasks` and `WaitingTasks` have what follows from these.
     ObservationHistory<TaskList> tasks{};
     ObservationHistory<TaskReport> task_report{};
+    // The `ChangeLog` has what these have shown.
+    ObservationHistory<SeenChanges> overlord_config{};
+    ObservationHistory<SeenChanges> compaction_config{};
+    ObservationHistory<SeenChanges> lookup_config{};
+    ObservationHistory<SeenChanges> supervisor_spec{};
+    ObservationHistory<SeenChanges> other_changes{};
     std::vector<DutyProgress> duty_progress{};
     std::vector<SlowRead> slow_reads{};            ///< of `store_read`; the newest answer is last
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
     ObservationHistory<bool> new_connection{};
+    ObservationHistory<ProcessSettings> own_version{};
+    ObservationHistory<ProcessSettings> own_properties{};
     ObservationHistory<OwnFailures> own_failures{};
     ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
@@ -460,6 +470,49 @@ inline constexpr Check<Master, TaskList> task_list{
                     &config::Poll::tasks),
     stored_in<&Master::tasks>, parse_task_list};
 
+/// The leader has these settings in memory. But the first request for a configuration reads it
+/// from the metadata store (ConfigManager.java).
+constexpr CheckInfo about_settings(Tier tier, std::string_view id, std::string_view title,
+                                   std::string_view path) {
+    return {.tier = tier,
+            .id = id,
+            .title = title,
+            .interval = &config::Poll::leader_settings,
+            .failure = hides_no_page,
+            .request = {.path = path, .max_body = 2 << 20, .cost = Cost::reads_store},
+            .schedule = Schedule::by_probe,
+            .is_about_changes = true};
+}
+
+inline constexpr Check<Master, SeenChanges> overlord_config{
+    about_settings(Tier::overlord, "overlord_config", "dynamic configuration",
+                   "/druid/indexer/v1/worker"),
+    stored_in<&Master::overlord_config>};
+inline constexpr Check<Master, SeenChanges> compaction_config{
+    about_settings(Tier::coordinator, "compaction_config", "compaction configuration",
+                   "/druid/coordinator/v1/config/compaction"),
+    stored_in<&Master::compaction_config>};
+inline constexpr Check<Master, SeenChanges> lookup_config{
+    about_settings(Tier::coordinator, "lookup_config", "lookup configuration",
+                   "/druid/coordinator/v1/lookups/config/all"),
+    stored_in<&Master::lookup_config>};
+/// The probe adds the id of one supervisor to the path.
+inline constexpr Check<Master, SeenChanges> supervisor_spec{
+    about_settings(Tier::overlord, "supervisor_spec", "spec of a supervisor", supervisors_path),
+    stored_in<&Master::supervisor_spec>};
+/// It sends no request: the probe reads the answers to `rules` and `dynamic_config`.
+inline constexpr Check<Master, SeenChanges> changes_of_coordinator{
+    {.tier = Tier::coordinator,
+     .id = "changes",
+     .title = "changes",
+     .interval = &config::Poll::leader_settings,
+     .failure = hides_no_page,
+     .schedule = Schedule::by_probe,
+     .is_optional = true,
+     .is_listed = false,
+     .is_about_changes = true},
+    stored_in<&Master::other_changes>};
+
 }  // namespace checks
 
 template <>
@@ -473,6 +526,9 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
     checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
     checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats,
-    checks::task_report, checks::job_status, checks::job_history, checks::new_connection<Master>);
+    checks::task_report, checks::job_status, checks::job_history, checks::new_connection<Master>,
+    checks::process_version<Master>, checks::process_properties<Master>, checks::overlord_config,
+    checks::compaction_config, checks::lookup_config, checks::supervisor_spec,
+    checks::changes_of_coordinator);
 
 }  // namespace druidwatch::cluster

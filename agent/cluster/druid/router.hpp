@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/changes/process_settings.hpp"
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
 #include "cluster/queries/query_times.hpp"
@@ -50,6 +51,8 @@ struct Router : Process {
     ObservationHistory<SampleRound> sample_queries{};  ///< only their time counts
     CopyOnWrite<QueryTimes> query_times{};             ///< empty until it has answered one
     ObservationHistory<bool> new_connection{};
+    ObservationHistory<ProcessSettings> own_version{};
+    ObservationHistory<ProcessSettings> own_properties{};
     ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
@@ -133,6 +136,7 @@ inline constexpr auto checks_of<Router> =
     std::tie(checks::router_health, checks::routed_leader<Role::coordinator>,
              checks::routed_leader<Role::overlord>, checks::router_query, checks::router_brokers,
              checks::router_processes, checks::router_data_sources, checks::router_storage,
-             checks::own_failures<Router>, checks::router_samples, checks::new_connection<Router>);
+             checks::own_failures<Router>, checks::router_samples, checks::new_connection<Router>,
+             checks::process_version<Router>, checks::process_properties<Router>);
 
 }  // namespace druidwatch::cluster

@@ -167,6 +167,8 @@ struct Announcement {
     std::string service;
     /// Since Druid 39, a process behind a sidecar calls itself by `advertisedPlaintextPort`.
     int advertised_port = -1;
+    /// When the process started. Only ZooKeeper's announcements have it, since Druid 27.
+    std::optional<WallTime> started{};
 
     /// Those that it does not have are -1.
     std::array<int, 3> ports() const { return {tls_port, plaintext_port, advertised_port}; }
@@ -174,7 +176,7 @@ struct Announcement {
     bool operator==(const Announcement&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Announcement, (),
-                      (role, host, plaintext_port, tls_port, service, advertised_port))
+                      (role, host, plaintext_port, tls_port, service, advertised_port, started))
 
 /// Reads a process as Druid writes it in ZooKeeper, in Kubernetes and in the Coordinator's list:
 ///

@@ -33,13 +33,19 @@ std::string describe_unavailable(const std::string& name, const DataSource& sour
     return fmt::format("{} ({} % loaded)", name, percent);
 }
 
-/// The data sources for which `is_concerned` is true, for a person; empty if there is none.
-std::string sources_where(const DataState& data, auto is_concerned) {
+/// The data sources for which `is_concerned` is true.
+std::vector<std::string> names_where(const DataState& data, auto is_concerned) {
     std::vector<std::string> names;
     for (const auto& [name, source] : data.sources) {
-        if (!source.has_only_cold_segments() && is_concerned(source))
-            names.push_back(describe_unavailable(name, source));
+        if (!source.has_only_cold_segments() && is_concerned(source)) names.push_back(name);
     }
+    return names;
+}
+
+/// The same for a person; empty if there is none.
+std::string sources_where(const DataState& data, auto is_concerned) {
+    auto names = names_where(data, is_concerned);
+    for (auto& name : names) name = describe_unavailable(name, data.sources.at(name));
     return names.empty() ? "" : enumerate_some(std::move(names));
 }
 
@@ -235,7 +241,8 @@ Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
                                     : fmt::format(" They were on {}.", name_servers(view, servers)),
                                 short_results),
                     evidence_of_counts(view, now))
-        .blaming(still_gone(servers, view, now));
+        .blaming(still_gone(servers, view, now))
+        .about({sources.begin(), sources.end()});
 }
 
 bool wants_several_copies(const DataSource& source) {
@@ -312,9 +319,10 @@ Verdict segments_lost(const Facts& facts) {
         return source.loss.is(Loss::lost) || (is_old_gap(source) && source.is_stalled());
     };
     const bool none_is_left = is_none_left(view, now);
-    const auto lost = sources_where(data, [&](const DataSource& source) {
+    const auto is_concerned = [&](const DataSource& source) {
         return none_is_left ? source.percent < source.enough : is_lost(source);
-    });
+    };
+    const auto lost = sources_where(data, is_concerned);
     const auto holders = holders_of_lost_segments(view, now);
     if (!lost.empty() && (none_is_left || !holders.empty())) {
         auto gone = still_gone(holders, view, now);
@@ -326,7 +334,8 @@ Verdict segments_lost(const Facts& facts) {
                                     none_is_left ? "No Historical is left. " : "", lost, where,
                                     short_results),
                         evidence_of_counts(view, now))
-            .blaming(std::move(gone));
+            .blaming(std::move(gone))
+            .about(names_where(data, is_concerned));
     }
 
     auto for_brokers = lost_for_limited_brokers(view, now);
@@ -371,7 +380,9 @@ Verdict segments_lost(const Facts& facts) {
         fmt::format("It is not known whether segments of {} went with a Historical.", unexplained));
 }
 
-Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
+namespace {
+
+Verdict why_not_loaded(const ClusterView& view, Monotonic now) {
     if (auto why = why_count_is_stale(*view.druid, now)) return unknown(*std::move(why));
     const auto& data = *view.druid->data;
     const auto stalled =
@@ -418,6 +429,15 @@ Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
         evidence_of_counts(view, now));
 }
 
+}  // namespace
+
+Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
+    auto verdict = why_not_loaded(view, now);
+    if (verdict.state == State::violated)
+        verdict.data_sources = names_where(*view.druid->data, std::mem_fn(&DataSource::is_stalled));
+    return verdict;
+}
+
 Verdict under_replicated(const ClusterView& view, Monotonic now) {
     if (auto why = why_count_is_stale(*view.druid, now)) return unknown(*std::move(why));
     const auto& data = *view.druid->data;
@@ -452,6 +472,7 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
                         ? idle_servers(view, now - unloaded_copies_hold, lacks_copies)
                         : fmt::format(" Replicas were on {}.", name_servers(view, absent))),
         evidence_of_counts(view, now));
+    verdict.data_sources = names_where(data, lacks_copies);
     if (absent.empty()) verdict.hold = shows_stall ? unloaded_copies_hold : hidden_stall_hold;
     return verdict;
 }

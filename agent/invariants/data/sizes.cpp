@@ -48,8 +48,11 @@ Verdict lost_data(std::string_view who, std::string_view what_to_do, const Clust
     const auto& data = *view.druid->data;
     const auto shrinks = data.sizes->to_tell();
     std::vector<std::string> lost;
-    lost.reserve(shrinks.size());
-    for (const auto& [name, shrink] : shrinks) lost.push_back(describe_shrink(name, shrink));
+    std::vector<std::string> names;
+    for (const auto& [name, shrink] : shrinks) {
+        lost.push_back(describe_shrink(name, shrink));
+        names.push_back(name);
+    }
     cluster::EvidenceList evidence;
     if (const auto* leader = view.druid->sole_leader(cluster::Role::coordinator, now)) {
         const auto as_text = [](const auto& answer) { return cluster::describe(answer); };
@@ -59,7 +62,8 @@ Verdict lost_data(std::string_view who, std::string_view what_to_do, const Clust
     const auto& [name, largest] = shrinks.front();
     return violated(fmt::format("{} {}. {}{}", who, enumerate_some(std::move(lost)), what_to_do,
                                 why_shrunk(data, name, largest)),
-                    std::move(evidence));
+                    std::move(evidence))
+        .about(std::move(names));
 }
 
 /// A shrink is a fact, also while no Coordinator answers. SegmentsUnavailable tells of that doubt.

@@ -145,11 +145,12 @@ Verdict stopped_together(const std::vector<const SupervisorStatus*>& members) {
     since = since + 30s;
     auto text =
         fmt::format("Ingestion of {}{} has stopped: {}. There is no sign of progress since {}.",
-                    enumerate_some(std::move(sources)),
+                    enumerate_some(sources),
                     members.size() == 1 ? fmt::format(" ({})", partitions_of(stop)) : "", first.why,
                     in_utc(since.wall));
     auto verdict = violated(text + newest_error(first.known, stop.error), std::move(evidence))
                        .from(since)
+                       .about(std::move(sources))
                        .in_case(runbook_case_of(stop.cause));
     // The alert waits for the reports that show whether only the Overlord has lost the stream.
     const auto may_be_refuted = [](const SupervisorStatus* one) {

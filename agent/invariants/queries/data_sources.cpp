@@ -136,6 +136,7 @@ Verdict all_lack_tables(const Facts& facts) {
                            "a table. Queries fail with \"Object not found\".",
                            names),
                std::move(evidence))
+        .about({missing.begin(), missing.end()})
         .after(were_seen ? lost_tables_hold : new_tables_hold)
         .proved_at(last_proof);
 }
@@ -247,7 +248,8 @@ Verdict fail_at_all(const std::vector<std::string>& names, std::span<const Queri
             violated(fmt::format("Queries of {} {} {}: {}.", enumerate_some(failing),
                                  worst->do_all_time_out ? "time out" : "fail", where, worst->error),
                      worst->failures)
-                .proved_at(worst->last_failure);
+                .proved_at(worst->last_failure)
+                .about(failing);
         verdict.hold = worst->do_all_time_out ? timeout_hold : hold;
         return with_culprit(std::move(verdict), facts, worst->failures.front().who);
     }

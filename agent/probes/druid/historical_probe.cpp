@@ -35,16 +35,9 @@ const Historical* HistoricalProbe::ready() const {
 }
 
 bool HistoricalProbe::is_storage_due(const Historical& node) const {
-    const auto now = loop().now().mono;
     // A wrong password must not fail at each Historical, too.
-    const auto accept_login = [&](const auto& nodes) {
-        return std::ranges::any_of(
-            nodes, [&](const auto& one) { return one.query.current(now) != nullptr; });
-    };
-    const auto& druid = dependencies().view();
     return is_outdated(checks::historical_storage, node) &&
-           (accept_login(druid.brokers) || accept_login(druid.routers) ||
-            accept_login(druid.balancers));
+           is_login_accepted(dependencies().view(), loop().now().mono);
 }
 
 bool HistoricalProbe::is_query_due(const Historical& node) const {

@@ -33,6 +33,7 @@ net::Task<Passage> HttpProbe::send(cluster::CheckRequest what, milliseconds with
     auto went = co_await gate_->send(dependencies_->caller, what, std::move(options));
     if (!went && is_about_node(went.error())) look_at_gate_later();
     if (went && !what.needs_login) is_alive_ = went->response.has_value();
+    if (went && !what.needs_login && own_settings_) notice_new_process(went->response);
     if (went && next_look_ && !what.needs_login) look_at_gate();
     if (went && !what.needs_login) watch_for_pauses(went->response, went->answered.mono);
     if (went && !what.needs_login && answer_about_clock_) tell_clock(*went);
@@ -51,6 +52,32 @@ net::Task<std::optional<HttpExchange>> HttpProbe::send_on_new_connection(
     auto went = *co_await gate_->send(dependencies_->caller, what, std::move(options));
     if (!went.response) new_connections_->ask_again_within(after_failure);
     co_return went;
+}
+
+/// A wrong password must not fail at each Historical, too.
+bool HttpProbe::may_ask_own_settings() {
+    const auto now = loop().now().mono;
+    if (is_alive_ && is_login_accepted(dependencies_->view(), now)) {
+        own_settings_asked_ = now;
+        return true;
+    }
+    // If the node is away, its return is the next reason to ask.
+    if (!own_settings_pause_ || is_alive_) own_settings_->ask_again_within(2s);
+    return false;
+}
+
+/// What answers after a refused connection is a new process. After another failure, it only may be
+/// one, and a node that fails often must not get more requests for that.
+void HttpProbe::notice_new_process(const Result<net::HttpResponse>& response) {
+    if (!response || response->status >= 500) {
+        const bool has_ended = !response && response.error().reason == Reason::refused;
+        own_settings_pause_ = has_ended ? 5s : own_settings_pause_.value_or(5min);
+    }
+    const bool is_starting = response && own_settings_pause_ == 5s;
+    if (!own_settings_pause_ || !response || (response->status >= 500 && !is_starting)) return;
+    const auto due = own_settings_asked_ + *std::exchange(own_settings_pause_, {});
+    own_settings_->ask_again_within(
+        std::max(std::chrono::ceil<milliseconds>(due - loop().now().mono), 0ms));
 }
 
 /// A check every 5 s misses most pauses of 5 s. So a node that answers again after a timeout is

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/changes/known_settings.hpp"
 #include "cluster/druid/druid_view.hpp"
 #include "cluster/ingestion/arrival_schedule.hpp"
 #include "probes/druid/special_requests.hpp"
@@ -46,6 +47,8 @@ struct Dependencies {
     /// Don't keep a reference into the view across a request: discovery may remove the node.
     std::function<const cluster::DruidView&()> view{};
     std::shared_ptr<SamplePlan> samples{};  ///< nullptr: no sample queries
+    /// nullptr for a command, which ends before anything could change.
+    std::shared_ptr<cluster::KnownSettings> known_settings{};
 
     bool queries_data() const { return view && (samples || !data_sources.empty()); }
 };
@@ -67,7 +70,10 @@ class HttpProbe : public Probe {
                 return cluster::Answer(checks::clock<Node>, std::move(label), std::move(seen));
             };
         }
-        if constexpr (!Node::kind.is_proxy) poll_new_connections(checks::new_connection<Node>);
+        if constexpr (!Node::kind.is_proxy) {
+            poll_new_connections(checks::new_connection<Node>);
+            poll_own_settings<Node>();
+        }
         for_each_check(cluster::checks_of<Node>, [this](const auto& check) {
             if (check.may_block() && blocking_interval_ == 0ms)
                 blocking_interval_ = interval_of(check).interval;
@@ -161,6 +167,25 @@ class HttpProbe : public Probe {
     /// nullopt while the node does not answer on the kept connection either.
     net::Task<std::optional<HttpExchange>> send_on_new_connection(cluster::CheckRequest what);
 
+    template <class Node>
+    void poll_own_settings() {
+        if (!dependencies_->known_settings) return;
+        own_settings_ =
+            &ask_every(checks::process_version<Node>, [this](Round& round) -> net::Task<void> {
+                if (!may_ask_own_settings()) co_return;
+                for (const auto* check :
+                     {&checks::process_version<Node>, &checks::process_properties<Node>}) {
+                    auto seen = observe(*co_await send(*check), check->parse);
+                    if (!seen.answer && seen.answer.error().reason != Reason::not_allowed)
+                        own_settings_->ask_again_within(4min);
+                    report(*check, round, std::move(seen));
+                }
+            });
+    }
+    bool may_ask_own_settings();
+    /// Call it with each result of a liveness check.
+    void notice_new_process(const Result<net::HttpResponse>& response);
+
     void tell_own_failures();
     void tell_clock(const HttpExchange& went);
     void on_start() override;
@@ -179,6 +204,10 @@ class HttpProbe : public Probe {
     Monotonic may_pause_until_{};
     bool is_alive_ = false;  ///< it has answered the last liveness check
     Poller* new_connections_ = nullptr;
+    Poller* own_settings_ = nullptr;
+    Monotonic own_settings_asked_{};
+    /// Set while the node is away: so long after `own_settings_asked_`, it may be asked again.
+    std::optional<milliseconds> own_settings_pause_;
     std::vector<Poller*> liveness_pollers_;
     std::vector<Poller*> blocking_pollers_;
     SpecialRequests special_{loop(), [this] { tell_own_failures(); }};

@@ -221,6 +221,9 @@ void MasterProbe::add_checks_of_leader() {
     for_each_check(cluster::checks_of<cluster::Master>, [this](const auto& check) {
         if (check.schedule == cluster::Schedule::while_leading) poll_while_leading(check);
     });
+    if (dependencies().known_settings)
+        ask_every({15s, 15s}, Cadence::phase_of(target()),
+                  [this](Round& round) { return ask_coordinator_settings(round); });
     if (!dependencies().lists_processes) return;
     auto& listing = poll_while_leading(checks::coordinator_processes);
     // While a process is missing, another one may have replaced it. So the list is wanted sooner.
@@ -249,6 +252,11 @@ net::Task<std::optional<cluster::Observation<T>>> MasterProbe::ask_if_leading(
     auto went = co_await send(check.request, std::max(timeout(), at_least));
     // A master that has just stopped leading redirects.
     if (!went || (went->response && went->response->status == 307)) co_return std::nullopt;
+    // An alert may follow from this answer at once, and its first message must name the change.
+    using enum cluster::Change::Kind;
+    if constexpr (std::same_as<T, cluster::Rules>) co_await tell_changes(rules, *went);
+    if constexpr (std::same_as<T, cluster::DynamicConfig>)
+        co_await tell_changes(coordinator_config, *went);
     co_return observe(*std::move(went), check.parse);
 }
 

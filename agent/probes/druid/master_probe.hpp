@@ -100,6 +100,20 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> report_shares(cluster::Observation<cluster::LoadedShares> seen, Round& round);
     bool is_leading_coordinator() const;
 
+    using ChangeCheck = Check<cluster::SeenChanges>;
+    net::Task<void> ask_coordinator_settings(Round& round);
+    net::Task<void> ask_overlord_settings(Round& round);
+    /// `supervisor`: its id, for a spec.
+    net::Task<void> ask_settings(const ChangeCheck& check, cluster::Change::Kind kind, Round& round,
+                                 std::string supervisor = {});
+    /// For the answers that other checks have got.
+    net::Task<void> tell_changes(cluster::Change::Kind kind, const HttpExchange& went);
+    /// nullopt if the body is not understood.
+    net::Task<std::optional<cluster::SeenChanges>> find_changes(
+        cluster::KnownSettings::Reading reading);
+    net::Task<void> add_author(cluster::Change& change);
+    bool may_read_store() const { return !does_store_fail_ && !dependencies().has_lost_primary(); }
+
     /// Makes a leader of either role read the metadata store.
     net::Task<void> ask_store(Round& round);
     net::Task<Passage> read_store(cluster::Role role, cluster::CheckRequest what);
@@ -160,6 +174,7 @@ class MasterProbe final : public HttpProbe {
     Monotonic next_arrival_question_ = Monotonic::min();
     std::map<std::string, Monotonic> failed_arrival_questions_;  ///< by job or data source: when
     Monotonic next_look_at_pods_{};
+    std::map<const ChangeCheck*, Monotonic> next_settings_;  ///< when each may be asked again
     bool wants_guesses_ = true;  ///< once in each round, because the list may have megabytes
 };
 

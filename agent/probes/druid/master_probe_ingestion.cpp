@@ -45,10 +45,9 @@ net::Task<std::optional<HttpExchange>> MasterProbe::ask_leading_overlord(
 net::Task<void> MasterProbe::ask_about_ingestion(Round& round) {
     if (dependencies().had_workers() && lists_workers()) co_await ask_task_runner(round);
     co_await ask_supervisors(round);
+    co_await ask_overlord_settings(round);
     // While the store fails, Druid repeats this read for minutes, and logs each failure.
-    if (!dependencies().caller.is_command && !does_store_fail_ &&
-        !dependencies().has_lost_primary())
-        co_await ask_tasks(round);
+    if (!dependencies().caller.is_command && may_read_store()) co_await ask_tasks(round);
     co_await ask_about_arrivals(round);
 }
 

@@ -62,9 +62,7 @@ net::Task<void> MasterProbe::ask_supervisors(Round& round) {
         if (!co_await ask_supervisor(question, round)) co_return;
     }
     // A command ends before a second answer could show what is new.
-    if (!dependencies().caller.is_command && !does_store_fail_ &&
-        !dependencies().has_lost_primary())
-        co_await ask_row_stats(round);
+    if (!dependencies().caller.is_command && may_read_store()) co_await ask_row_stats(round);
 }
 
 net::Task<void> MasterProbe::ask_row_stats(Round& round) {

@@ -5,6 +5,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
+#include "config/values.hpp"
 
 namespace druidwatch::probes::zookeeper {
 
@@ -85,7 +86,10 @@ Result<cluster::Announcement> read(std::string role, std::string_view text) {
     const auto* host = described ? described->if_contains("host") : nullptr;
     if (!host || !host->is_string()) return std::unexpected(unreadable(text));
 
-    return cluster::announcement_of(std::move(role), *described);
+    auto process = cluster::announcement_of(std::move(role), *described);
+    if (const auto started = config::parse_wall_time(text_of(*whole, "startTime")))
+        process.started = *started;
+    return process;
 }
 
 }  // namespace

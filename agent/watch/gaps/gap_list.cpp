@@ -37,6 +37,7 @@ std::string nodes_of_tier(Tier tier) {
 /// For a node that answers other checks.
 std::string what_fails(const FailedCheck& failed) {
     if (failed.asked.node == cluster::whole_ensemble) return "Druid's znodes";
+    if (failed.asked.check.is_about_changes) return "changes of versions and settings";
     if (failed.failure.lack == Lack::read_state)
         return "the state of leaders, segments and workers";
     if (failed.failure.lack == Lack::read_config) return "Druid's settings";
@@ -109,6 +110,11 @@ analysis::Gaps unset_keys(const cluster::DruidView& druid, const config::Cluster
     return gaps;
 }
 
+bool lacks_audit_table(const cluster::Master& master) {
+    const auto* properties = master.properties.last_answer();
+    return properties && !properties->answer->has_audit_table;
+}
+
 /// MySQL and MariaDB need one more grant to show the sessions of other users.
 void add_hidden_sessions(GapList& list, const cluster::MetadataView& store, Monotonic now) {
     for (const auto& node : store.nodes) {
@@ -162,6 +168,8 @@ GapList gaps_of(const Snapshot& snapshot, const ClusterSnapshot& cluster) {
     if (view.metadata) add_hidden_sessions(list, *view.metadata, now);
     auto others = gaps_in_summary(view, now);
     if (view.druid) std::ranges::move(unset_keys(*view.druid, file), std::back_inserter(others));
+    if (view.druid && std::ranges::any_of(view.druid->masters, lacks_audit_table))
+        others.push_back({"the authors of changes", Remedy::audit_in_database});
     for (const auto& [what, remedy, why] : others)
         add_to(list, {{what}, remedy_text(remedy, view, file), why});
     return list;

@@ -43,6 +43,24 @@ void last_answers(const ClusterScrape& cluster, Tier tier, const NodeRow& row, S
     }
 }
 
+void versions(const ClusterScrape& cluster, Tier tier, const NodeRow& row, Samples& samples) {
+    if (!row.version.empty())
+        samples.add({cluster.name(), row.node, name_of(tier), row.version}, 1);
+}
+
+std::optional<double> start_time(Tier, const NodeRow& row) {
+    return row.started ? std::optional(to_seconds(*row.started)) : std::nullopt;
+}
+
+void counts_of_changes(const ClusterScrape& cluster, Samples& samples) {
+    const auto& log = cluster.view().changes;
+    boost::mp11::mp_for_each<boost::describe::describe_enumerators<cluster::Change::Kind>>(
+        [&](auto kind) {
+            samples.add({cluster.name(), kind.name},
+                        static_cast<double>(log ? log->count(kind.value) : 0));
+        });
+}
+
 void certificate_ends(const ClusterScrape& cluster, Samples& samples) {
     if (!cluster.view().certificates) return;
     for (const auto& one : cluster.view().certificates->ends)
@@ -110,6 +128,26 @@ Subject node_metrics() {
                          "the median of the last five.",
                  .absent = "while the node answers no sample query",
                  .sample = per_node(query_seconds)},
+                {.name = "druid_ha_process_info",
+                 .unit = "1",
+                 .labels = {"druid_cluster", "node", "tier", "version"},
+                 .help = "The version of a process: of Druid, ZooKeeper or a database.",
+                 .absent = "until the process has told it",
+                 .sample = each_row(versions)},
+                {.name = "druid_ha_process_start_time_seconds",
+                 .unit = "seconds",
+                 .labels = of_node_in_tier,
+                 .help = "When a process started: as Druid announces it, or as the agent saw it.",
+                 .absent =
+                     "if the process is down, or announces no start and is older than the agent",
+                 .sample = per_node(start_time)},
+                {.name = "druid_ha_changes_total",
+                 .kind = Kind::counter,
+                 .unit = "changes",
+                 .labels = {"druid_cluster", "kind"},
+                 .help = "Changes that the agent has seen: process, rules, coordinator_config, "
+                         "overlord_config, compaction, lookup, supervisor, data_source.",
+                 .sample = each_cluster(counts_of_changes)},
                 {.name = "druid_ha_node_announced",
                  .unit = "0 or 1",
                  .labels = of_node_in_tier,

@@ -42,6 +42,9 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
     object["probable_cause"] = alert.probable_cause;
     object["probable_cause_text"] = invariants::describe_cause(alert.probable_cause);
     object["related"] = invariants::describe_related(alert.key.tier, alert.probable_cause);
+    object["changed_before"] =
+        json::array(alert.changed_before.begin(), alert.changed_before.end());
+    object["differs"] = alert.differs;
     object["first_step"] = first_step(alert);
     object["runbook_url"] = runbook_url(links.runbooks, alert);
     if (!alertmanager.empty()) object["silence_url"] = silence_url(alertmanager, alert);

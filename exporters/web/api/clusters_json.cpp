@@ -47,6 +47,8 @@ json::object node_json(const NodeRow& row) {
     if (row.query_time)
         object["query_seconds"] = std::chrono::duration<double>(*row.query_time).count();
     if (row.is_slow) object["is_slow"] = true;
+    if (!row.version.empty()) object["version"] = row.version;
+    if (row.started) object["started_at"] = rfc3339(*row.started);
     object["last_answer_at"] =
         row.last_answer ? json::value(rfc3339(*row.last_answer)) : json::value(nullptr);
     object["said"] = row.said;

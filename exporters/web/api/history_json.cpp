@@ -46,6 +46,14 @@ void add_fields(const history::WindowChange& change, json::object& object) {
     object[change.window.accepts_loss ? "acceptance" : "window"] = config::json_of(change.window);
 }
 
+void add_fields(const cluster::Change& change, json::object& object) {
+    object["of"] = name_of(change.kind);
+    object["subject"] = change.subject;
+    object["differences"] = json::array(change.differences.begin(), change.differences.end());
+    object["author"] = change.author;
+    object["comment"] = change.comment;
+}
+
 void add_fields(const history::PartsChange&, json::object&) {}  // no query finds them
 
 json::object event_json(const history::Event& event) {

@@ -49,6 +49,16 @@ json::object question_json(const cluster::CheckId& asked,
     return object;
 }
 
+json::value process_json(const cluster::LastSeen& last_seen, std::string_view node) {
+    const auto* process = last_seen.find(node);
+    if (!process) return nullptr;
+    const auto differences = cluster::PeerComparison(last_seen).differences_of(*process);
+    return json::object{
+        {"version", process->version_name()},
+        {"started_at", process->started ? json::value(rfc3339(*process->started)) : nullptr},
+        {"differences", json::array(differences.begin(), differences.end())}};
+}
+
 }  // namespace
 
 std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::string_view cluster,
@@ -73,6 +83,7 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
                      {"taken", rfc3339(snapshot.taken.wall)},
                      {"cluster", cluster},
                      {"node", node},
+                     {"process", process_json(*found->view.last_seen, node)},
                      {"ok_to_stop_text", answer ? stopping::text_of(*answer) : ""},
                      {"may_set_maintenance", may_set_maintenance},
                      {"questions", std::move(questions)}});

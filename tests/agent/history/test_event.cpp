@@ -30,7 +30,19 @@ TEST_CASE("every kind of event is read as it was written, to the microsecond") {
     auto stopped = agent_started(at);
     std::get<AgentChange>(stopped.what).stopped = true;
     std::get<AgentChange>(stopped.what).cut_off = true;
-    for (const auto& event : {leader_changed(at), lossy, lossier, overlap, alert(at),
+    const cluster::Change spec{.at = at,
+                               .not_before = at - 1min,
+                               .kind = cluster::Change::Kind::supervisor,
+                               .action = cluster::Change::Action::went,
+                               .tier = Tier::overlord,
+                               .subject = "views-2",
+                               .data_source = "views",
+                               .differences = {"taskCount 4 → 1"},
+                               .further_differences = 2,
+                               .author = "ann",
+                               .comment = "ticket-42"};
+    const Event change{at, "production", "overlord", spec};
+    for (const auto& event : {change, leader_changed(at), lossy, lossier, overlap, alert(at),
                               alert(at, true), agent_started(at), stopped}) {
         CHECK(written_and_read(event) == event);
     }

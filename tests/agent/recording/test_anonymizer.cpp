@@ -27,6 +27,12 @@ TEST_CASE("a host has the same new name everywhere, and two hosts never get one"
           "[fd00::1000:1001]:1 fd00::1000:1001: refused");
 }
 
+TEST_CASE("an author and a comment are left out, even if they are harmless words") {
+    boost::json::value change{{"author", "druid"}, {"comment", "no leader"}};
+    Anonymizer().replace_in(change);
+    CHECK(serialize(change) == R"({"author":"","comment":""})");
+}
+
 TEST_CASE("a sorted list of nodes stays sorted") {
     CHECK(anonymous("hist10:1 hist1:1 hist2:1") == "name1:1 name2:1 name3:1");
 }

@@ -55,7 +55,7 @@ TEST_CASE(
     "a recording that is cut or changed anywhere gives a true part with a warning, or an error") {
     const auto bytes = bytes_of(outage(), GENERATE(false, true));
     const auto whole = replayed(bytes).value();
-    REQUIRE(whole.events.size() == 4);
+    REQUIRE(whole.events.size() == 6);
     int parts = 0;
     for (unsigned seed = 0; seed < 200; ++seed) {
         CAPTURE(seed);

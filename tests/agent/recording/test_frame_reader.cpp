@@ -79,7 +79,7 @@ TEST_CASE("a recording can be replayed though this release refuses a part of its
     config.replace(config.find(limit), limit.size(), "max_latency: -1");
     const auto of_other_release = with_config(recording, config);
     CHECK(events_of(of_other_release) == events_of(recording));
-    CHECK(events_of(recording).size() == 4);
+    CHECK(events_of(recording).size() == 6);
     CHECK(config_of(of_other_release) == config_of(recording));
 }
 

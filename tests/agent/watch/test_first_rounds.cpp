@@ -80,6 +80,7 @@ struct TwoClusters {
                     const bool needs_silent_brokers =
                         asked.check.tier != Tier::broker && asked.check.id == "version";
                     const bool needs_tasks = &asked.check == &cluster::checks::supervisor_stats ||
+                                             &asked.check == &cluster::checks::supervisor_spec ||
                                              &asked.check == &cluster::checks::task_report ||
                                              &asked.check == &cluster::checks::job_status ||
                                              &asked.check == &cluster::checks::job_history;

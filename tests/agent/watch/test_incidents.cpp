@@ -4,6 +4,7 @@
 #include "alerting/webhooks/stored_alert.hpp"
 #include "alerting/webhooks/webhook_request.hpp"
 #include "incidents/report_json.hpp"
+#include "incidents/timeline.hpp"
 #include "support/catch.hpp"
 #include "support/temporary_folder.hpp"
 #include "watch/part_recorder.hpp"
@@ -507,6 +508,137 @@ TEST_CASE_METHOD(OnCall, "an outage that came and went lasts from its first to i
     CHECK(incident.began == first_failure.wall);
     CHECK(incident.ended == first_failure.wall + lasted);
     CHECK(incident.impacts.front().broken_for == lasted);
+}
+
+TEST_CASE("a small fault that has ended does not date the outage that follows") {
+    OnCall story;
+    story.set(queries, broken);
+    story.fire(Tier::broker, "NoneServing").state = AlertState::pending;
+    story.during(3s);
+    story.repair_brokers();
+    story.during(20s);
+    const auto [part, tier, name] = GENERATE(std::tuple(metadata, Tier::metadata, "NoPrimary"),
+                                             std::tuple(queries, Tier::broker, "NoneServing"));
+    story.set(part, broken);
+    story.fire(tier, name).state = AlertState::pending;
+    story.during(GENERATE(0s, 5s));
+    story.cluster.alerts.back().state = AlertState::firing;
+    CHECK(story.during(60s) == "[FIRING]");
+    CHECK(story.last_text.contains("The incident began at 2027-01-02 00:00:23 UTC."));
+
+    const auto incidents = story.report().incidents;
+    REQUIRE(incidents.size() == 2);
+    CHECK(incidents[0].incident().duration == 3s);
+    CHECK(incidents[0].incident().severity == Severity::info);
+    CHECK(incidents[1].incident().id() == "eu-20270102T000023Z");
+    CHECK(incidents[1].incident().impacts.size() == 1);
+}
+
+TEST_CASE("a small fault stays in the incident if the next part was in doubt all along") {
+    OnCall story;
+    story.set(data, unknown);
+    story.set(queries, broken);
+    story.fire(Tier::broker, "DataQueriesFail").state = AlertState::pending;
+    story.during(20s);
+    story.set(queries, proved);
+    story.end("DataQueriesFail");
+    story.during(5s);
+    story.set(data, broken);
+    story.fire(Tier::historical, "SegmentsUnavailable");
+    story.during(60s);
+    CHECK(story.report().incidents.size() == 1);
+}
+
+TEST_CASE("an incident with two faults tells each, and has the title of the worse one") {
+    OnCall story;
+    story.set(zookeeper, broken);
+    story.fire(Tier::zookeeper, "QuorumLost").nodes = {"zk1", "zk2"};
+    story.during(30s);
+    story.set(zookeeper, proved);
+    story.end("QuorumLost");
+    story.set(overlord, broken);
+    story.fire(Tier::overlord, "MultipleLeaders").nodes = {"m2"};
+    story.during(7min);
+    story.set(overlord, proved);
+    story.end("MultipleLeaders");
+    CHECK(story.during(2min) == "[RESOLVED]");
+    CHECK(story.last_text.contains(
+        "For 7 min: Two Overlords lead at once. Tasks may fail, and queries may lack data.\n"
+        "Nodes: `m2`\nFor 30 s: ZooKeeper can't write."));
+
+    const auto incident = story.report().incidents.at(0).incident();
+    CHECK(incident.title() == "Two Overlords lead at once.");
+    const auto faults = incident.own_faults();
+    REQUIRE(faults.size() == 2);
+    CHECK(faults[0].fault.nodes == std::vector<std::string>{"zk1", "zk2"});
+    CHECK(faults[1].began == midnight + 30s);
+    CHECK(faults[1].ended == midnight + 450s);
+}
+
+TEST_CASE("a consequence that outlasts its cause for a moment does not give the title") {
+    OnCall story;
+    story.set(zookeeper, broken);
+    story.set(overlord, broken);
+    story.fire(Tier::zookeeper, "QuorumLost");
+    story.fire(Tier::overlord, "NoLeader").probable_cause = "zookeeper QuorumLost";
+    story.during(20s);
+    story.set(zookeeper, proved);
+    story.end("QuorumLost");
+    story.cluster.alerts.front().probable_cause.clear();
+    story.during(40s);
+    const auto incident = story.report().incidents.at(0).incident();
+    CHECK(incident.title() == "ZooKeeper can't write.");
+    CHECK(incident.own_faults().size() == 1);
+}
+
+TEST_CASE("a failover has the title of its longest fault, also if others explain that") {
+    OnCall story;
+    story.set(coordinator, broken);
+    auto& no_leader = story.fire(Tier::coordinator, "NoLeader");
+    no_leader.state = AlertState::pending;
+    no_leader.probable_cause = "master NodeDown";
+    story.during(27s);
+    story.fire(Tier::coordinator, "LeaderNotInitialized").state = AlertState::pending;
+    story.during(2s);
+    const auto incident = story.report().incidents.at(0).incident();
+    CHECK(incident.title() == "No Coordinator leads.");
+    CHECK(incident.own_faults().size() == 1);
+}
+
+TEST_CASE("a timeline begins before its incident, and goes on until the nodes are back") {
+    using enum druidwatch::cluster::Change::Action;
+    OnCall story;
+    const auto record = [&](const char* node, auto action) {
+        const auto at = story.now.wall;
+        story.archive->record(
+            {{at, "eu", "broker",
+              druidwatch::cluster::Change{.at = at, .action = action, .subject = node}}});
+    };
+    for (const auto* node : {"h1", "h2"}) {
+        record(node, stopped);
+        story.during(1min);
+        record(node, started);
+    }
+    story.during(10min);
+    record("zk1", stopped);
+    story.during(6s);
+    story.lose_brokers();
+    story.during(1min);
+    story.repair_brokers();
+    story.during(3h, 10s);
+    record("r1", started);
+    record("zk1", started);
+
+    const auto began = midnight + 726s;
+    const auto report = watch::read_report(
+        *story.archive, {began, began + 1s, ReportQuery::Content::timeline}, story.now.wall);
+    const auto& cluster = report.clusters.at("eu");
+    std::string texts;
+    for (const auto& entry : timeline_of(cluster.incidents.at(0).incident(), cluster))
+        texts += entry.text + ' ';
+    CHECK(texts ==
+          "2 processes were restarted (h1, h2). zk1 stopped. Broken: queries. Proved to work: "
+          "queries. zk1 started. ");
 }
 
 }  // namespace test_incidents

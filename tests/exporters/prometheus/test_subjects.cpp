@@ -72,6 +72,8 @@ watch::Snapshot all_there_is() {
     enrich_data(scene);
     add_named_query(scene);
     scene.view().druid->brokers.front().query_times.edit().add(40ms, scene.instant().mono);
+    scene.view().last_seen.edit().processes["b1:8082"] = {.started = scene.instant().wall,
+                                                          .version = {{"version", "33.0.0"}}};
     scene.view().certificates.edit().ends = {{.holder = "m1:8081", .first_end = 1}};
     snapshot.other_certificates.ends = {{.holder = "watch2:19105", .first_end = 1}};
     test::change_first_cluster(snapshot, [&](auto& cluster) { cluster.view = scene.view(); });

@@ -43,7 +43,7 @@ std::string properties_of(const World& world, const Server& server) {
         R"("druid.advertisedPlaintextPort":"{11}",)"
         R"("druid.zk.service.host":"{9}","druid.segmentCache.virtualStorage":"{10}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
-        R"("druid.indexer.queue.maxSize":"{12}",)"
+        R"("druid.indexer.queue.maxSize":"{12}","druid.server.http.numThreads":"{13}",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
         R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/{7}"}})",
         server.own_host, server.port, setup.has_zookeeper() ? "curator" : "k8s",
@@ -52,7 +52,7 @@ std::string properties_of(const World& world, const Server& server) {
         server.has(Defect::other_database) ? "other" : "druid",
         setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "",
         fmt::join(members, ","), setup.has_virtual_storage(server),
-        server.advertised_port.value_or(-1), Worker::queue_size);
+        server.advertised_port.value_or(-1), Worker::queue_size, server.has_one_thread ? 1 : 60);
 }
 
 std::string list_of_processes(const World& world) {
@@ -219,8 +219,8 @@ HttpAnswer read_of_database(const World& world, const Server& master) {
 
 bool is_allowed_by_master(const World& world, std::string_view what) {
     if (what.starts_with("supervisor") || what.starts_with("task")) return true;
-    const bool is_of_config =
-        what == "config" || what == "totalWorkerCapacity" || what.contains("/history");
+    const bool is_of_config = what.contains("config") || what == "worker" ||
+                              what == "totalWorkerCapacity" || what.contains("/history");
     return is_of_config ? world.agent.may_read_config : world.agent.may_read_state;
 }
 
@@ -245,7 +245,7 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (server.has(Defect::hanging_work)) return {};
     if (server.has(Defect::busy_coordinator) && election.role() == Role::coordinator) return {};
     if (world.hits(server, Defect::failing_work)) return http(500);
-    if (what == "rules/events/history?count=1" && world.druid.segments.has_drop_rule)
+    if (what.starts_with("rules/events/history?") && world.druid.segments.has_drop_rule)
         return http(
             200, fmt::format(R"([{{"key":"events","auditInfo":{{"author":"admin"}},)"
                              R"("payload":"[{{\"type\":\"dropByInterval\"}}]","auditTime":"{}"}}])",
@@ -444,11 +444,12 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
         if (auto odd = odd_answer_to(world, request)) return odd;
     }
     if (request.path == "/status")
-        return http(200, fmt::format(R"({{"version":"{}.0.0"}})",
+        return http(200, fmt::format(R"({{"version":"{}.0.{}"}})",
                                      world.setup.virtual_storage == VirtualStorage::impossible ||
                                              world.setup.has_old_brokers
                                          ? 33
-                                         : 37));
+                                         : 37,
+                                     server.has_next_version ? 1 : 0));
     if (request.path == "/status/health") return http(200, "true");
     if (request.path == "/status/properties")
         return world.agent.may_read_config ? http(200, properties_of(world, server)) : http(403);
@@ -483,7 +484,8 @@ std::vector<std::string_view> roles_of(const World& world, const Server& server)
 }
 
 std::string announcement_of(const Server& server) {
-    return fmt::format(R"({{"druidNode":{}}})", druid_node(server));
+    return fmt::format(R"({{"druidNode":{},"startTime":"{}"}})", druid_node(server),
+                       rfc3339(story_begins + server.started_at));
 }
 
 }  // namespace druidwatch::simulation

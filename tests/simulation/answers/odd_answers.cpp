@@ -13,14 +13,15 @@ bool is_request_of(const cluster::CheckInfo& check, const Request& request) {
         return request.path.starts_with(what.path) && request.path.ends_with("/status");
     if (check.id == "supervisor_stats")
         return request.path.starts_with(what.path) && request.path.ends_with("/stats");
+    if (check.id == "supervisor_spec") return request.path.ends_with("/supervisor/events");
     if (check.id == "task_report") return request.path.ends_with("/reports");
     if (check.id == "job_status") return request.path.contains("/task/nightly_");
     if (check.id == "job_history") return request.path.starts_with(what.path);
     if (check.id == "sample_search") return request.path.starts_with("/druid/v2/datasources/");
     if (check.id == "rule_history")
-        return request.path.starts_with(what.path) && request.path.contains("/history?");
+        return request.path.starts_with(what.path) && request.path.contains("/history?count=");
     if (check.id == "intervals") return request.path.ends_with("/intervals?simple");
-    if (check.id == "store_read") return request.path.contains("/history?interval=");
+    if (check.id == "store_read") return request.path.contains("/history?interval=1970");
     if (what.path != request.path) return false;
     const bool has_limits = request.body.contains(R"("useCache")");
     if (check.id == "large_samples") return wants_large_answer(request);

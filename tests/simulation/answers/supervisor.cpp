@@ -44,6 +44,14 @@ std::string stats_of(const Supervisor& supervisor) {
                        rows.unparseable, rows.thrown_away);
 }
 
+std::string spec_of(const Supervisor& supervisor) {
+    return fmt::format(
+        R"({{"type":"kafka","suspended":{},"spec":{{"ioConfig":{{"taskCount":{},"replicas":{},)"
+        R"("topic":"{}","autoScalerConfig":{{"enableTaskAutoScaler":true}}}}}}}})",
+        supervisor.is_suspended, supervisor.is_scaled ? 2 : 1, supervisor.has_new_spec ? 1 : 2,
+        supervisor.has_new_spec ? "other" : "events");
+}
+
 }  // namespace
 
 HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
@@ -53,7 +61,7 @@ HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
     if (path == "supervisor") return http(200, runs ? R"(["events"])" : "[]");
     const bool is_of_job = path.starts_with("task/nightly_");
     if (path.ends_with("/status") && !runs && !is_of_job) return http(404);
-    if (path == "supervisor/events") return runs ? http(200, R"({"type":"kafka"})") : http(404);
+    if (path == "supervisor/events") return runs ? http(200, spec_of(supervisor)) : http(404);
     if (path == "supervisor/events/stats")
         return runs ? http(200, stats_of(supervisor)) : http(404);
     if (!world.databases.take_writes() || !world.databases.admit(overlord) ||

@@ -160,6 +160,9 @@ struct Server {
     int stops = 0;                   ///< so far; each one ends all connections
     bool has_crashed = false;        ///< at its last stop
     std::optional<Time> starts_at{};
+    Time started_at = -72h;
+    bool has_next_version = false;
+    bool has_one_thread = false;         ///< a setting in which it differs from its peers
     Time window_until{0};                ///< the operator has set a maintenance window for it
     bool is_host_gone = false;           ///< its host answers nothing, not even a refusal
     bool is_cut_off_from_agent = false;  ///< only the path between it and the first agent is broken

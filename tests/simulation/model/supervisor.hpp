@@ -120,6 +120,8 @@ class Supervisor {
     bool is_producer_idle = false;
     bool is_suspended = false;
     bool is_terminated = false;
+    bool has_new_spec = false;
+    bool is_scaled = false;  ///< by its autoscaler
     bool does_publishing_fail = false;
     bool do_tasks_crash = false;  ///< before the supervisor lists them
 

@@ -13,6 +13,9 @@ World::World(const Setup& its_setup, Random& its_random)
     for (const auto* one : servers) {
         if (setup.is_on_kubernetes && one->kind <= Kind::historical) pods.push_back({*one});
     }
+    for (auto* broker : all(Kind::broker)) {
+        if (setup.has_old_brokers) broker->started_at = -1h;  // the upgrade is under way
+    }
     static_assert(scenario_begins > Druid::period, "the Coordinator must have run its duties");
     while (now < scenario_begins) step();
 }
@@ -22,6 +25,7 @@ void World::step() {
     for (auto* one : servers) {
         if (!one->starts_at || now < one->starts_at) continue;
         one->starts_at.reset();
+        one->started_at = now;
         one->state = Server::State::runs;
     }
     if (capture) capture->impose(servers, druid, now);

@@ -85,6 +85,15 @@ auto started_with(Defect defect) {
     return to_each(restart_with(defect), restart_with(Defect::none));
 }
 
+/// A setting that comes and goes with a restart.
+auto restarted_with(bool Server::* setting) {
+    const auto turn = [setting](World& world, Server& its) {
+        restart(world, its);
+        its.*setting ^= true;
+    };
+    return to_each(turn, turn);
+}
+
 void lose_host(World&, Server& server) { server.is_host_gone = true; }
 
 void boot_host(World& world, Server& server) {
@@ -141,6 +150,9 @@ const std::vector<Fault>& faults() {
         {"stop", "all", "SIGTERM. The process starts again at the end", to_each(stop, start)},
         {"start", "all", "starts a process before the end of its fault", to_each(start)},
         {"restart", "all", "SIGTERM, and a start at once", to_each(restart)},
+        {"upgrade", "druid", "no fault: restarts with the next version", restarted_with(&Server::has_next_version)},
+        {"reconfigure", "druid", "no fault: restarts with another setting", restarted_with(&Server::has_one_thread)},
+        {"mix-versions", "druid", "has run in the next version for days. Needs judge=no, and an agent that starts later", with_value(&Server::has_next_version, true)},
         {"freeze", "all", "SIGSTOP: the host accepts connections, the process does nothing", with_value(&Server::state, State::frozen)},
         {"lose-host", "all", "the host answers nothing, as without power", to_each(lose_host, boot_host)},
         {"hang", "druid", "answers no request, but stays announced", with_value(&Server::state, State::hangs)},
@@ -241,6 +253,8 @@ const std::vector<Fault>& faults() {
         {"send-old-rows", "", "the task throws each row away for its timestamp", turned_by([](World& world) { world.druid.supervisor.are_rows_too_old ^= true; })},
         {"filter-rows", "", "no fault if it is there from the start: a filter keeps one row in four minutes", turned_by([](World& world) { world.druid.supervisor.has_strict_filter ^= true; })},
         {"idle-producer", "", "no fault: the stream gets no rows", turned_by([](World& world) { world.druid.supervisor.is_producer_idle ^= true; })},
+        {"post-spec", "", "no fault: the supervisor gets another spec", turned_by([](World& world) { world.druid.supervisor.has_new_spec ^= true; })},
+        {"autoscale", "", "no fault: the autoscaler writes another number of tasks into the spec", turned_by([](World& world) { world.druid.supervisor.is_scaled ^= true; })},
         {"suspend", "", "no fault: the supervisor is suspended", turned_by([](World& world) { world.druid.supervisor.is_suspended ^= true; })},
         {"terminate", "", "no fault: the supervisor is terminated", turned_by([](World& world) { world.druid.supervisor.is_terminated ^= true; })},
         {"fail-supervisor-status", "masters", "answers 500 for the status of the supervisor", with(failing_supervisor_status)},
@@ -280,6 +294,7 @@ const std::vector<Fault>& faults() {
         {"damage-sample", "historicals", "can't read its replica of the first new segment", with(damaged_sample)},
         {"lose-lookup", "historicals", "lacks the lookup `countries`", with(missing_lookup)},
         {"load-lookup", "historicals", "is still loading that lookup", with(loading_lookup)},
+        {"forbid-config", "", "no fault: the agent's user has no READ on CONFIG. Needs judge=no", turned_by([](World& world) { world.agent.may_read_config ^= true; })},
         {"forbid-data", "brokers", "no fault: the agent's user has no READ on the data source", with(forbidden_data)},
         {"skip-balancer-checks", "brokers", "the load balancers use it, whatever its state", with(unchecked_by_balancer)},
         {"leave-out-of-balancer", "brokers", "the load balancers do not use it", with(not_in_balancer)},

@@ -117,6 +117,39 @@ groups:
           summary: 'The clocks of Druid''s processes differ.'
           description: '{{ $labels.druid_cluster }} has clocks that differ.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/ClocksDiffer{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaVersionsDiffer
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="VersionsDiffer",state="violated",tier="cluster"}
+              or last_over_time(druid_ha_invariant{invariant="VersionsDiffer",state="violated",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="VersionsDiffer",tier="cluster"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="VersionsDiffer",state="unknown",tier="cluster"}
+                or last_over_time(druid_ha_invariant{invariant="VersionsDiffer",state="unknown",tier="cluster"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaVersionsDiffer",alertstate="firing",tier="cluster"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="VersionsDiffer",tier="cluster"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="VersionsDiffer",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: warning
+          tier: cluster
+        annotations:
+          summary: 'The versions of Druid''s processes differ.'
+          description: '{{ $labels.druid_cluster }} has several versions of Druid.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/VersionsDiffer{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNamedQueryFails
         expr: |-
           (

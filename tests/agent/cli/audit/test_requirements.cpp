@@ -23,6 +23,17 @@ ProcessAnswers& process_in(AuditAnswers& answers, const std::string& name) {
 
 }  // namespace
 
+TEST_CASE("settings that differ between peers are listed, and fail no requirement") {
+    const auto scene = well();
+    auto answers = test::answers_of(scene);
+    for (const auto& [name, threads] : {std::pair("b1", "60"), {"b2", "2"}, {"m1", "9"}})
+        process_in(answers, name).settings = {cluster::setting_of("druid.threads", threads)};
+    const auto audit = test::audit(scene, answers);
+    CHECK(audit.differences.size() == 2);
+    CHECK(audit.differences.at(Scene::node("b2")) == Ids{"druid.threads 2 (peers: 60)"});
+    CHECK(test::all(audit, Compliance::broken) == Ids{});
+}
+
 TEST_CASE("a healthy cluster keeps every requirement, with evidence and without a remedy") {
     const auto scene = well();
     const auto audit = test::audit(scene, test::answers_of(scene));

@@ -2,6 +2,7 @@
 
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
+#include "config/values.hpp"
 #include "probes/zookeeper/znodes.hpp"
 
 namespace test_announcement {
@@ -39,11 +40,13 @@ std::string dumped(const std::string& znode) {
 
 TEST_CASE("an announcement may be packed with gzip") {
     const auto json = dumped("COORDINATOR/127.0.0.1:18181");
-    const cluster::Announcement expected{.role = "COORDINATOR",
-                                         .host = "127.0.0.1",
-                                         .plaintext_port = 18181,
-                                         .tls_port = -1,
-                                         .service = "druid/coordinator"};
+    const cluster::Announcement expected{
+        .role = "COORDINATOR",
+        .host = "127.0.0.1",
+        .plaintext_port = 18181,
+        .tls_port = -1,
+        .service = "druid/coordinator",
+        .started = config::parse_wall_time("2026-11-24T05:53:03.557Z").value()};
     CHECK(parse_announcement("COORDINATOR", json) == expected);
     CHECK(parse_announcement("COORDINATOR", gzip(json)) == expected);
 }

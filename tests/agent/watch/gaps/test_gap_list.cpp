@@ -51,6 +51,21 @@ TEST_CASE("a fault is no gap") {
         CHECK(listed(without_gaps().fails_broker("b1", reason)).empty());
 }
 
+TEST_CASE("a missing right to see changes is a gap, and violates nothing") {
+    auto scene = without_gaps();
+    scene.view().druid->masters.front().lookup_config.record(
+        {.asked = scene.instant(),
+         .answered = scene.instant(),
+         .answer = std::unexpected(failure_of_answer(403, "", cluster::Permission::config_read))});
+    const auto gaps = listed(scene);
+    REQUIRE(gaps.size() == 1);
+    CHECK(gaps.front().title().starts_with("Changes of versions and settings"));
+    for (const auto& [row, verdicts] : invariants::evaluate(scene.facts())) {
+        if (row->id != invariants::rows::unknown_target) continue;
+        for (const auto& one : verdicts) CHECK(one.state == invariants::State::holds);
+    }
+}
+
 TEST_CASE("one missing password is one gap, which explains the unknown verdicts") {
     constexpr auto refused = Reason::authentication;
     auto scene = without_gaps();
