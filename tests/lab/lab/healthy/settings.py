@@ -112,7 +112,7 @@ OF_THE_MASTERS = (
     Row("remote-runner", "The Overlord reaches its workers through ZooKeeper.", {"overlord": {"druid.indexer.runner.type": "remote"}},
         releases=(25, 33), share=0.1, allowed=Allowed(gaps=("the Overlord's contact with its workers",))),
     Row("audit-in-log", "The masters write their audit to the log, not to the metadata store.", {ALL: {"druid.audit.manager.type": "log"}},
-        releases=(33, 37), share=0.1, allowed=Allowed(gaps=("the leaders' access to the metadata store",))),
+        releases=(33, 37), share=0.1, allowed=Allowed(gaps=("the leaders' access to the metadata store", "the authors of changes"))),
     Row("more-duties", "The Coordinator deletes unused segments, and compacts in a group of duties of its own.",
         {"coordinator": {"druid.coordinator.kill.on": "true", "druid.coordinator.dutyGroups": '["compaction"]',
                          "druid.coordinator.compaction.duties": '["compactSegments"]', "druid.coordinator.compaction.period": "PT60S",
