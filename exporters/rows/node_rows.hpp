@@ -37,7 +37,7 @@ struct NodeRow {
     cluster::Lag lag;                        ///< of a database standby
     std::optional<milliseconds> query_time;  ///< for a small sample query
     bool is_slow = false;                    ///< then the note has its time
-    std::string_view version;                ///< of Druid; refers to the view
+    std::string_view version;                ///< refers to the view
     std::optional<WallTime> started;
     std::optional<WallTime> last_answer;  ///< to any check, whatever failed since
     std::string said;                     ///< its newest answer, or how the check failed

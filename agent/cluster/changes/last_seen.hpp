@@ -60,7 +60,7 @@ class PeerComparison {
   public:
     explicit PeerComparison(const LastSeen& last_seen);
 
-    /// See `differences_from_peers`. `process` must be of `last_seen`.
+    /// See `differences_from_peers`. `process` must be one of those in the constructor.
     std::vector<std::string> differences_of(const SeenProcess& process) const;
     /// The same as a change from the peers' settings to those of `process`.
     std::vector<std::string> changes_by(const SeenProcess& process) const;

@@ -50,7 +50,8 @@ std::string describe(const TimeChunks& chunks);
 ///     {"2024-01-02T00:00:00.000Z/2024-01-03T00:00:00.000Z":{"size":1,"count":1}}
 Result<TimeChunks> parse_time_chunks(int status, std::string_view body);
 
-/// The newest entry of Druid's audit log about one list of rules.
+/// The newest entry of Druid's audit log about one list of rules. For the log of a configuration,
+/// only the time, the author and the comment are used.
 struct RuleChange {
     std::string name{};  ///< of the data source, or of the default rules; empty: there is no entry
     WallTime at{};
