@@ -37,7 +37,8 @@ add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 add_module(stopping agent/stopping NEEDS watch LINK Boost::json
                 RARE advi*.cpp answer.cpp dead_nodes.cpp details_reader.cpp plan.cpp request.cpp stop.cpp
-                     stop_database.cpp stop_leaders.cpp stop_queries.cpp window_request.cpp)
+                     stop_database.cpp stop_leaders.cpp stop_queries.cpp stop_workers.cpp window_request.cpp
+                     roll_state.cpp)
 add_module(exporters exporters NEEDS recording stopping
                 LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url ZLIB::ZLIB crypt
                 RARE prometheus/reference.cpp web/access/web_config*.cpp web/runbooks/*.cpp

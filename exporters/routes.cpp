@@ -54,6 +54,7 @@ constexpr std::array all_routes{
     Route{"/api/v1/maintenance/begin", begin_window, "POST"},
     Route{"/api/v1/maintenance/end", end_window, "POST"},
     Route{"/api/v1/maintenance/accept-loss", accept_loss, "POST"},
+    Route{"/api/v1/roll", claim_cluster, "POST"},
     Route{"/api/v1/history", history_of},
     Route{"/api/v1/availability", availability},
     Route{"/api/v1/incidents", all_incidents},

@@ -46,7 +46,9 @@ LabelSet labels_of(const Alert& alert, const LabelSet& own) {
     };
     if (!alert.key.cluster.empty()) labels.emplace("druid_cluster", alert.key.cluster);
     if (!alert.key.node.empty()) labels.emplace("node", alert.key.node);
+    labels.insert(alert.labels_of_owner.begin(), alert.labels_of_owner.end());
     labels.insert(own.begin(), own.end());
+    if (!alert.key.data_source.empty()) labels.emplace("datasource", alert.key.data_source);
     return labels;
 }
 

@@ -15,12 +15,18 @@ namespace druidwatch::alerting {
 struct AlertKey {
     std::string cluster;
     Tier tier{};
-    std::string name;  ///< as in the catalog, without the prefix DruidHa
-    std::string node;  ///< empty if the alert is about the whole tier
+    std::string name;           ///< as in the catalog, without the prefix DruidHa
+    std::string node;           ///< empty if the alert is about the whole tier
+    std::string data_source{};  ///< see `Verdict::own_data_source`
 
     auto operator<=>(const AlertKey&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(AlertKey, (), (cluster, tier, name, node))
+BOOST_DESCRIBE_STRUCT(AlertKey, (), (cluster, tier, name, node, data_source))
+
+/// What tells the alert from the others of its row: its node, or else its data source.
+inline const std::string& subject_of(const AlertKey& key) {
+    return key.node.empty() ? key.data_source : key.node;
+}
 
 /// Labels of an alert and their values.
 using LabelSet = std::map<std::string, std::string>;
@@ -86,6 +92,9 @@ struct Alert {
     // A snapshot adds these: see changes_before.hpp.
     std::vector<std::string> changed_before{};
     std::string differs{};  ///< how its one node differs from its peers, as a sentence
+    // A snapshot also adds what the file says about its data source or query: see owners.hpp.
+    LabelSet labels_of_owner{};
+    std::string runbook_of_owner{};  ///< a URL
 
     bool is_violated() const { return basis == Basis::violation; }
     bool lacks_repair() const { return basis == Basis::removed || basis == Basis::accepted; }
@@ -107,8 +116,8 @@ bool is_watchdog(const Alert& alert);
 /// Whether the alert fires although nothing proves it now.
 bool fires_without_proof(const Alert& alert);
 
-/// The labels that identify the alert: alertname, severity, druid_cluster, tier, node, and the
-/// operator's `own` labels.
+/// The labels that identify the alert: alertname, severity, druid_cluster, tier, node,
+/// datasource, those of its owner, and the operator's `own` labels for its cluster.
 LabelSet labels_of(const Alert& alert, const LabelSet& own = {});
 
 /// Whether this agent sends the alert to Alertmanager as firing.

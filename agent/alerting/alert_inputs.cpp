@@ -14,10 +14,13 @@ using invariants::InvariantId;
 using invariants::State;
 using invariants::Verdict;
 
-/// Whether any verdict is violated; if `node` is given, only the verdict of that node counts.
-bool is_violated(const EvaluatedInvariant& evaluated, std::string_view node = {}) {
-    return std::ranges::any_of(evaluated.verdicts, [&](const Verdict& verdict) {
-        return verdict.state == State::violated && (node.empty() || verdict.node == node);
+/// Whether a violation of `cause` may explain the alert of `row` with this key.
+bool explains(const EvaluatedInvariant& cause, const Invariant& row, const AlertKey& key) {
+    const bool needs_node = !key.node.empty() && on_the_same_node(row, *cause.invariant);
+    const bool needs_data_source = of_the_same_data_source(row, *cause.invariant);
+    return std::ranges::any_of(cause.verdicts, [&](const Verdict& verdict) {
+        return verdict.state == State::violated && (!needs_node || verdict.node == key.node) &&
+               (!needs_data_source || verdict.own_data_source == key.data_source);
     });
 }
 
@@ -28,10 +31,8 @@ void find_causes(AlertInput& input, const Invariant& invariant,
         const auto row = std::ranges::find_if(
             evaluated, [&](const auto& other) { return other.invariant->id == id; });
         if (row == evaluated.end()) continue;
-        const bool same_node = invariants::on_the_same_node(invariant, *row->invariant);
-        if (input.cause.empty() && is_violated(*row, same_node ? input.key.node : "")) {
+        if (input.cause.empty() && explains(*row, invariant, input.key))
             input.cause = to_string(id);
-        }
         // The stop of a stream is proved only after minutes. A short limit is exceeded before.
         if (invariant.has_cause_on_same_node && row->invariant->found_after > 0ms) continue;
         const auto is_holding = [](const Verdict& one) { return one.state == State::holds; };
@@ -75,6 +76,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.key.tier = invariant->id.tier;
             input.key.name = invariant->id.name;
             input.key.node = verdict.node;
+            input.key.data_source = verdict.own_data_source;
             input.severity = invariant->severity;
             input.hold = verdict.hold.value_or(invariant->hold);
             input.keep_firing = invariant->keep_firing;

@@ -70,14 +70,23 @@ std::expected<void, std::string> CommandWindows::begin(config::Maintenance windo
     return {};
 }
 
-Windows CommandWindows::end(std::string_view name, WallTime now) {
+Windows CommandWindows::end(std::string_view name, WallTime now, const std::string& by) {
     Windows ended;
     for (auto& window : all_) {
-        if (window.to <= now || (window.title != name && config::id_of(window) != name)) continue;
+        if (window.to <= now || window.accepts_loss) continue;
+        if (!name.empty() && window.title != name && config::id_of(window) != name) continue;
         window.to = now;
+        window.ended_by = by;
         ended.push_back(window);
     }
     return ended;
+}
+
+void CommandWindows::end_by_return(std::string_view id, WallTime now) {
+    end(id, now, "the return of its nodes");
+    for (auto& window : all_) {
+        if (config::id_of(window) == id) window.awaited.clear();
+    }
 }
 
 void CommandWindows::accept_loss(config::Maintenance acceptance) {

@@ -25,8 +25,10 @@ class CommandWindows {
     /// repeat the command to get more time.
     std::expected<void, std::string> begin(config::Maintenance window);
 
-    /// Ends the open windows with this id or title, and returns them.
-    Windows end(std::string_view name, WallTime now);
+    /// Ends the open windows with this id or title, and returns them. An empty name means all.
+    Windows end(std::string_view name, WallTime now, const std::string& by = {});
+    /// Ends the window with this id, because its nodes are back.
+    void end_by_return(std::string_view id, WallTime now);
 
     /// Replaces the earlier acceptance of the same cluster.
     void accept_loss(config::Maintenance acceptance);

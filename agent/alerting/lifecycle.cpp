@@ -18,7 +18,7 @@ namespace {
 constexpr milliseconds unknown_remembered = 24h;
 
 std::size_t hash_of(const AlertKey& key) {
-    return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node));
+    return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node, key.data_source));
 }
 
 std::string name_as_cause(const Alert* cause) {
@@ -50,7 +50,9 @@ bool Lifecycle::step(std::span<const AlertInput> inputs, Instant now,
         if (entry.unseen_until && now.mono < *entry.unseen_until) continue;
         if (!resolve(entry, now)) continue;
         changed = true;
-        if (is_removed && is_removed(key.node)) entry.alert.basis = Basis::removed;
+        const bool has_lost_data_source = key.node.empty() && !key.data_source.empty();
+        if (has_lost_data_source || (is_removed && is_removed(key.node)))
+            entry.alert.basis = Basis::removed;
     }
     const auto too_old = std::ranges::remove_if(
         last_unknown_, [&](const auto& one) { return now.mono - one.second > unknown_remembered; });

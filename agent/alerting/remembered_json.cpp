@@ -33,6 +33,7 @@ Alert read_alert(const json::object& object) {
                         .tier = parse_tier(text(object.at("tier"))).value(),
                         .name = text(object.at("name")),
                         .node = text(object.at("node"))}};
+    if (const auto* name = object.if_contains("data_source")) alert.key.data_source = text(*name);
     alert.severity =
         invariants::parse_severity(text(object.at("severity"))).value_or(alert.severity);
     alert.state = state_of(text(object.at("state")));
@@ -80,6 +81,7 @@ std::string to_json(const RememberedAlert& remembered) {
                         {"probable_cause", alert.probable_cause},
                         {"evidence", evidence_of(alert)},
                         {"violated_for_ms", remembered.violated_for.count()}};
+    if (!alert.key.data_source.empty()) object["data_source"] = alert.key.data_source;
     if (alert.happened_at) object["happened_at"] = to_microseconds(*alert.happened_at);
     if (const auto& over = alert.over)
         object["over"] = {{"since", to_microseconds(over->since)},

@@ -27,29 +27,6 @@ bool is_normal_end(const Facts& facts, const Node& node, Monotonic ended) {
            facts.now - ended <= session_timeout(facts.view) / 3;
 }
 
-bool serves_again(const Facts& facts, const cluster::Master& master) {
-    bool has_a_role = false;
-    for (const auto role : master.role_list()) {
-        const auto readiness = readiness_of(facts, role, master);
-        if (readiness == Readiness::unfit) return false;
-        has_a_role |= readiness != Readiness::unclear;
-    }
-    return has_a_role;
-}
-
-bool serves_again(const Facts& facts, const cluster::Broker& broker) {
-    return serves(facts, broker) == true && !facts.has_left(broker);
-}
-
-bool serves_again(const Facts& facts, const cluster::Router& router) {
-    return router.query.current(facts.now, router.healthy.timeline().since_restart());
-}
-
-bool serves_again(const Facts& facts, const cluster::Historical& historical) {
-    const auto* is_ready = historical.ready.current(facts.now);
-    return is_ready && *is_ready;
-}
-
 template <class Node>
 void follow(cluster::Restarts& all, const Facts& facts, const Node& node) {
     const auto known = all.find(node.node);
@@ -76,6 +53,29 @@ void follow(cluster::Restarts& all, const Facts& facts, const Node& node) {
 }
 
 }  // namespace
+
+bool serves_again(const Facts& facts, const cluster::Master& master) {
+    bool has_a_role = false;
+    for (const auto role : master.role_list()) {
+        const auto readiness = readiness_of(facts, role, master);
+        if (readiness == Readiness::unfit) return false;
+        has_a_role |= readiness != Readiness::unclear;
+    }
+    return has_a_role;
+}
+
+bool serves_again(const Facts& facts, const cluster::Broker& broker) {
+    return serves(facts, broker) == true && !facts.has_left(broker);
+}
+
+bool serves_again(const Facts& facts, const cluster::Router& router) {
+    return router.query.current(facts.now, router.healthy.timeline().since_restart());
+}
+
+bool serves_again(const Facts& facts, const cluster::Historical& historical) {
+    const auto* is_ready = historical.ready.current(facts.now);
+    return is_ready && *is_ready;
+}
 
 cluster::Restarts follow_restarts(const Facts& facts) {
     auto all = facts.view.restarts;

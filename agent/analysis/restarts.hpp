@@ -4,6 +4,12 @@
 
 namespace druidwatch::analysis {
 
+/// For a process that answers: whether it is fit for its work.
+bool serves_again(const Facts& facts, const cluster::Master& master);
+bool serves_again(const Facts& facts, const cluster::Broker& broker);
+bool serves_again(const Facts& facts, const cluster::Router& router);
+bool serves_again(const Facts& facts, const cluster::Historical& historical);
+
 /// The next value of `ClusterView::restarts`: adds the Druid processes that have just ended
 /// normally, and notes those that serve again. ZooKeeper members and databases are left out,
 /// because nothing shows whether they have crashed.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -15,5 +16,11 @@ std::string as_utf8(std::string text);
 /// The same, and replaces each control character with a space. A server's text must not control a
 /// terminal, begin a line, or change the direction of writing.
 std::string without_control_characters(std::string_view text);
+
+/// Counts the bytes that begin a character.
+inline std::size_t count_characters(std::string_view text) {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(text, [](unsigned char byte) { return (byte & 0xC0U) != 0x80U; }));
+}
 
 }  // namespace druidwatch

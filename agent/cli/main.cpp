@@ -14,6 +14,7 @@
 #include "cli/config_check/config_check.hpp"
 #include "cli/config_check/packaged_service.hpp"
 #include "cli/default_config.hpp"
+#include "cli/roll/program.hpp"
 #include "cli/startup.hpp"
 #include "cli/terminal.hpp"
 #include "cli/version.hpp"
@@ -65,6 +66,7 @@ int main(int argc, char** argv) {
         block_hangup(false);
         for (const auto& warning : options.warnings) print_message("warning: " + warning);
     }
+    const auto environment = rolling::current_environment();
     // This must happen before the first thread starts, because `setenv` is not thread-safe.
     if (is_for_service(options.config_file)) use_variables(read_service_unit().variables);
     net::forget_postgres_environment();
@@ -82,6 +84,8 @@ int main(int argc, char** argv) {
             return audit(options);
         case Command::ok_to_stop:
             return ok_to_stop(options);
+        case Command::roll:
+            return roll(options, environment);
         case Command::maintenance:
             return maintenance(options);
         case Command::discover:

@@ -165,9 +165,10 @@ std::string perfdata(const watch::Snapshot& snapshot) {
     std::vector<std::string> values;
     for (const auto& cluster : snapshot.clusters) {
         for (const auto& tier : cluster.headroom) {
-            values.push_back(fmt::format("'{}_{}_headroom'={};{};0:", cluster.view.name, tier.tier,
-                                         tier.nodes ? std::to_string(*tier.nodes) : "U",
-                                         tier.tier == Tier::historical ? "" : "1:"));
+            values.push_back(
+                fmt::format("'{}_{}_headroom'={};{};0:", cluster.view.name, tier.tier,
+                            tier.nodes ? std::to_string(*tier.nodes) : "U",
+                            tier.tier == Tier::historical || !cluster.view.has_spares ? "" : "1:"));
         }
     }
     return fmt::format("{}", fmt::join(values, " "));

@@ -40,9 +40,7 @@ Look look_of_output() {
     return {.colour = !set("NO_COLOR") && !is_dumb, .columns = size.ws_col, .rows = size.ws_row};
 }
 
-std::size_t width_of(std::string_view text) {
-    return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
-}
+std::size_t width_of(std::string_view text) { return count_characters(text); }
 
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t columns) {
     std::string lines;

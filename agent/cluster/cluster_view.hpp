@@ -8,6 +8,7 @@
 
 #include "base/boxed.hpp"
 #include "base/certificate.hpp"
+#include "base/shared_list.hpp"
 #include "cluster/changes/change_log.hpp"
 #include "cluster/changes/last_seen.hpp"
 #include "cluster/discovery/server_list.hpp"
@@ -78,7 +79,10 @@ struct ClusterView {
     /// announces names.
     std::map<std::string, std::string> same_hosts{};
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
+    bool has_spares = true;                        ///< by the file
     Restarts restarts{};
+    /// The nodes for which a maintenance window waits, or has waited in vain.
+    SharedList<std::string> expected_back{};
     CopyOnWrite<LastSeen> last_seen{LastSeen()};
     CopyOnWrite<ChangeLog> changes{};  ///< empty until the first change
     RecentFailures recent_failures{};

@@ -170,6 +170,7 @@ void reconfigure(ClusterView& view, const config::Cluster& was, const config::Cl
     const auto old_or_new = [](auto& part) -> auto& { return part ? *part : part.emplace(); };
     const auto& store = is.metadata_store;
     view.failover_budget = global.failover_budget;
+    view.has_spares = is.has_spares;
     auto servers = servers_after_reload(*view.servers, was, is);
     if (view.zookeeper && !does_any_stay(view.zookeeper->members, servers.members))
         view.zookeeper.reset();

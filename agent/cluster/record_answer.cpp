@@ -333,7 +333,8 @@ struct AnswerRecorder {
         if constexpr (std::same_as<T, SupervisorList>) {
             druid.ingestion.edit().take(*seen.answer, leader, seen.asked);
         } else if (!view.has_lost_primary(now)) {
-            druid.ingestion.edit().take(*seen.answer, leader, druid.data_sources, seen.answered);
+            druid.ingestion.edit().take(*seen.answer, leader, druid.data_sources, seen.answered,
+                                        druid.limits);
             druid.resolve_names();
         }
         effects.changed = effects.changed || !druid.ingestion->supervisors.empty();

@@ -280,7 +280,7 @@ struct Druid {
     std::string selector{};
     std::string pod_namespace{};              ///< empty: that of the section `kubernetes`
     std::vector<std::string> data_sources{};  ///< the agent queries each of them
-    /// The entries of `data_sources` that have a limit or a `*`. Those with `*` come last.
+    /// The entries of `data_sources` that have a limit, labels or a `*`. Those with `*` come last.
     std::vector<DataLimits> limits{};
     bool sample_queries = true;
     bool has_no_load_balancer = false;  ///< the file says so, with an empty list
@@ -309,6 +309,7 @@ struct Cluster {
 
     std::optional<Kubernetes> kubernetes{};
     std::map<std::string, std::vector<std::string>> zones{};  ///< the hosts or nodes of each
+    bool has_spares = true;
 
     bool asks_kubernetes() const {
         return has_pods(zookeeper) || has_pods(metadata_store) || has_pods(druid);
@@ -366,6 +367,9 @@ struct Maintenance {
     std::string peer{};    ///< the agent that has this window; empty: this agent
     bool accepts_loss =
         false;  ///< it covers nothing, and says that what is gone at `from` may stay gone
+    /// Those of `nodes` whose return ends the window. Empty once they have returned.
+    std::vector<std::string> awaited{};
+    std::string ended_by{};  ///< empty unless it has ended early
 
     bool is_open(WallTime at) const { return from <= at && at < to; }
     bool may_concern(const std::string& cluster) const {
@@ -375,7 +379,8 @@ struct Maintenance {
     bool operator==(const Maintenance&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Maintenance, (),
-                      (match, from, to, nodes, reason, title, author, peer, accepts_loss))
+                      (match, from, to, nodes, reason, title, author, peer, accepts_loss, awaited,
+                       ended_by))
 
 enum class WebhookFormat { alertmanager, slack, mattermost, discord, google_chat, teams };
 
@@ -386,6 +391,7 @@ struct Webhook {
     bool send_resolved = true;
     Client client{};
     milliseconds repeat_interval{4h};  ///< 0: no reminder
+    Labels match{};
 
     bool operator==(const Webhook&) const = default;
 };

@@ -15,8 +15,8 @@ namespace json = boost::json;
 
 Parsed<std::string> parse_reason(std::string_view text) {
     constexpr std::size_t longest = 200;
-    if (text.size() > longest)
-        return std::unexpected(Complaint{fmt::format("the reason has {} bytes", text.size()),
+    if (const auto length = count_characters(text); length > longest)
+        return std::unexpected(Complaint{fmt::format("the reason has {} characters", length),
                                          fmt::format("write at most {}", longest)});
     if (trimmed(text).empty() || without_control_characters(text) != text)
         return std::unexpected(Complaint{"the reason is blank, or has a control character",
@@ -51,9 +51,10 @@ std::string describe(const Maintenance& window) {
     if (window.accepts_loss)
         return fmt::format("{}{} has accepted what was missing in {} at {}{}", window.author, peer,
                            cluster_of(window), human(window.from), reason);
-    return fmt::format("{} until {}, set {}{}{}", title_of(window), human(window.to),
-                       window.author.empty() ? "in the configuration" : "by " + window.author, peer,
-                       reason);
+    return fmt::format(
+        "{} until {}{}, set {}{}{}", title_of(window),
+        window.awaited.empty() ? "" : "its nodes are back, at most until ", human(window.to),
+        window.author.empty() ? "in the configuration" : "by " + window.author, peer, reason);
 }
 
 json::object json_of(const Maintenance& window) {
@@ -65,6 +66,9 @@ json::object json_of(const Maintenance& window) {
                          {"title", title_of(window)},
                          {"set_by", window.author},
                          {"peer", window.peer},
+                         {"until_back", !window.awaited.empty()},
+                         {"awaited", json::value_from(window.awaited)},
+                         {"ended_by", window.ended_by},
                          {"id", id_of(window)},
                          {"text", describe(window)}};
     if (window.accepts_loss) written["accepts_loss"] = true;
@@ -83,7 +87,10 @@ Maintenance read_window(const json::value& written) {
                        .title = text("title"),
                        .author = text("set_by"),
                        .peer = text("peer"),
-                       .accepts_loss = fields.contains("accepts_loss")};
+                       .accepts_loss = fields.contains("accepts_loss"),
+                       .ended_by = text("ended_by")};
+    if (const auto* nodes = fields.if_contains("awaited"))
+        window.awaited = json::value_to<std::vector<std::string>>(*nodes);
     if (const auto* nodes = fields.if_contains("nodes"))
         window.nodes = json::value_to<std::vector<std::string>>(*nodes);
     sort_without_doubles(window.nodes);

@@ -9,7 +9,7 @@
 
 namespace druidwatch::config {
 
-/// Accepts one line of at most 200 bytes.
+/// Accepts one line of at most 200 characters.
 Parsed<std::string> parse_reason(std::string_view text);
 
 /// What the window covers: "host data3", or "all alerts with tier=broker".

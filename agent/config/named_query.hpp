@@ -22,6 +22,11 @@ struct NamedQuery {
     bool is_critical = false;
     std::map<std::string, std::string> context{};
 
+    // For its alerts.
+    std::map<std::string, std::string> labels{};
+    std::string summary{};
+    std::string runbook_url{};
+
     bool operator==(const NamedQuery&) const = default;
 };
 

@@ -44,8 +44,10 @@ std::string reported(const PartsChange& change) { return change.description; }
 
 std::string reported(const WindowChange& change) {
     if (change.window.accepts_loss) return describe(change.window) + ".";
-    return change.ended ? fmt::format("The maintenance of {} ended.", title_of(change.window))
-                        : fmt::format("Maintenance of {}.", describe(change.window));
+    if (!change.ended) return fmt::format("Maintenance of {}.", describe(change.window));
+    const auto& by = change.window.ended_by;
+    return fmt::format("The maintenance of {} {}.", title_of(change.window),
+                       by.empty() ? "ended" : "was ended by " + by);
 }
 
 std::string reported(const cluster::Change& change) { return describe(change); }

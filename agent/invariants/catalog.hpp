@@ -88,9 +88,12 @@ struct Invariant {
     milliseconds looks_back{0};
     bool is_event = false;  ///< it tells of something that is over, such as a failover
 
-    bool of_a_node = false;      ///< its verdicts and its alert are about single nodes
-    bool of_a_host = false;      ///< it is violated if all nodes on a host are down
-    bool counts_spares = false;  ///< it is violated if the next failure stops the tier
+    bool of_a_node = false;       ///< its verdicts and its alert are about single nodes
+    bool of_a_host = false;       ///< it is violated if all nodes on a host are down
+    bool counts_spares = false;   ///< it is violated if the next failure stops the tier
+    bool demands_spares = false;  ///< it is violated if the cluster was built without them
+    /// A data source with labels or a limit gets alerts of its own, with the label `datasource`.
+    bool of_a_data_source = false;
     /// The stop of nodes of this tier can violate the row, so their maintenance window covers its
     /// alert. Warnings about a node and about spares need not say that: see `AbsentNodes`.
     std::optional<Tier> follows_stop_of{};
@@ -144,6 +147,11 @@ struct Invariant {
     std::optional<InvariantId> pages_instead_of{};
 };
 
+/// `has_spares: false` turns these rows off.
+inline bool is_about_spares(const Invariant& row) {
+    return row.counts_spares || row.demands_spares;
+}
+
 /// All invariants, each once. Tiers that others depend on come first.
 std::span<const Invariant> catalog();
 
@@ -163,6 +171,11 @@ std::string describe_related(Tier tier, std::string_view cause);
 /// replicate explains its own lag, but not the lag of another standby. That is the default only
 /// within one tier.
 bool on_the_same_node(const Invariant& row, const Invariant& cause);
+
+/// The same for the label `datasource`: the alert of one team must not hide that of another.
+inline bool of_the_same_data_source(const Invariant& row, const Invariant& cause) {
+    return row.of_a_data_source && cause.of_a_data_source;
+}
 
 /// An alert about the agents themselves. It belongs to no cluster, so it has no rule here.
 struct AgentAlert {

@@ -52,7 +52,9 @@ void forget_if_no_node_answers(Drafts& drafts, const Facts& facts) {
             // If a violation began after the last answer of any node, perhaps only the agent's
             // network is broken. Then Unreachable will fire, but it needs more time.
             if (is_out_of_reach || (verdict.since && (!heard || verdict.since->mono > *heard)))
-                verdict = unknown("No node of this cluster answers.").of(verdict.node);
+                verdict = unknown("No node of this cluster answers.")
+                              .of(verdict.node)
+                              .only_for(verdict.own_data_source);
         }
     }
 }
@@ -87,11 +89,27 @@ void note_what_faults_explain(Drafts& drafts, const Facts&) {
     }
 }
 
+/// The node of these rows is a supervisor, or for DataLate a data source.
+void name_own_data_sources(Drafts& drafts, const Facts& facts) {
+    if (!facts.view.druid || facts.druid().limits.empty()) return;
+    const auto& supervisors = facts.druid().ingestion->supervisors;
+    for (auto& [row, verdicts] : drafts) {
+        if (!row->of_a_data_source || !row->of_a_node) continue;
+        for (auto& verdict : verdicts) {
+            const auto one = supervisors.find(verdict.node);
+            const bool is_supervisor = row->id.name != rows::data_late.name &&
+                                       one != supervisors.end() && !one->second.data_source.empty();
+            const auto& name = is_supervisor ? one->second.data_source : verdict.node;
+            if (has_own_alerts(facts.druid().limits, name)) verdict.own_data_source = name;
+        }
+    }
+}
+
 /// Every stage that may change a verdict after its rule, in their order.
 constexpr std::array stages{
     report_service_states,         replace_if_tier_has_no_pod, add_pods_to_violations,
     wait_until_names_are_compared, forget_if_no_node_answers,  note_what_faults_explain,
-    note_what_gaps_explain,
+    note_what_gaps_explain,        name_own_data_sources,
 };
 
 /// Lets rows share their verdicts, if all of these hold and are about the same nodes.
@@ -125,6 +143,7 @@ Drafts apply_rules(const Facts& facts, std::span<const Invariant> rows) {
     Drafts drafts;
     drafts.reserve(rows.size());
     for (const auto& row : rows) {
+        if (!facts.view.has_spares && is_about_spares(row)) continue;
         if (!row.applies_to || row.applies_to(facts.view))
             drafts.push_back({&row, row.rule(facts)});
     }

@@ -40,8 +40,9 @@ std::string lost_roles(const cluster::DruidView& druid, const NodeStatus& master
 template <class Node>
 Verdict process_down(const Facts& facts, const Node& process) {
     const auto status = facts.status_of(process);
-    if (status.status == Status::answers || (status.status == Status::down && !process.configured &&
-                                             has_ended_normally(facts.view, process)))
+    if (status.status == Status::answers) return holds();
+    if (status.status == Status::down && has_ended_normally(facts.view, process) &&
+        std::ranges::count(facts.view.expected_back, process.node) == 0)
         return holds();
     if (status.status == Status::reached_by_peer) return reached_by_peer(status);
     if (status.status == Status::down) {

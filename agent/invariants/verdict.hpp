@@ -78,11 +78,18 @@ struct Verdict {
     bool may_pass_on = false;
     /// For `violated`: which case of its runbook this is, such as "connection"; empty if unknown.
     std::string_view runbook_case{};
+    /// The label `datasource`: set if the verdict is only about this data source, and that has
+    /// alerts of its own.
+    std::string own_data_source{};
 
     bool operator==(const Verdict&) const = default;
 
     Verdict of(std::string which) && {
         node = std::move(which);
+        return std::move(*this);
+    }
+    Verdict only_for(std::string data_source) && {
+        own_data_source = std::move(data_source);
         return std::move(*this);
     }
     Verdict blaming(std::vector<std::string> nodes) && {

@@ -138,7 +138,7 @@ void Anonymizer::replace_in(json::value& value, std::string_view key) {
     if (!value.is_string()) return;
     const std::string_view text = value.get_string();
     if ((key == "data_source" || key == "sources") && !text.empty()) data_sources_.emplace(text);
-    if (key == "author" || key == "comment") {
+    if (key == "author" || key == "ended_by" || key == "comment") {
         value = "";  // a login such as `admin` is a harmless word elsewhere
     } else if (key == "config") {
         auto document = config::parse_yaml(text).value_or(config::Value{});

@@ -19,7 +19,8 @@ void require_all_nodes(Answer& answer, const Subject& subject) {
 
 void require_places(Answer& answer, const Request& request, const Subject& subject) {
     const analysis::Facts facts(subject.view, subject.now);
-    if (!request.hosts.empty()) answer.object(gaps_of_hosts(facts, subject.details, subject.all()));
+    if (!request.hosts.empty() || request.by_host)
+        answer.object(gaps_of_hosts(facts, subject.details, subject.all()));
     if (!request.zones.empty()) answer.object(gaps_of_zones(facts, subject.details, subject.all()));
 }
 
@@ -65,8 +66,12 @@ std::vector<std::string> unmatched_names(const Request& request,
     std::vector<std::string> mistakes;
     const auto matches = [&](const Request& one) { return names_any_node(one, subjects); };
     if (subjects.empty()) return {fmt::format("No cluster is called {}.", request.cluster)};
+    std::vector<NodeNames> known;
+    known.reserve(subjects.size());
+    for (const auto& subject : subjects) known.emplace_back(subject.all());
     for (const auto& name : request.nodes) {
-        if (!matches({.nodes = {name}}))
+        if (std::ranges::none_of(known,
+                                 [&](const NodeNames& names) { return names.contains(name); }))
             mistakes.push_back(
                 fmt::format("No node is called {}.{}", name,
                             matches({.hosts = {name}}) ? " Add its port, or use --host." : ""));

@@ -24,6 +24,31 @@ bool needs_all_nodes_for(const Request& request, const std::vector<Subject>& sub
            !unmatched_names(request, subjects).empty();
 }
 
+/// Adds the workers and Historicals that the leaders have lately listed to the agent. One that is
+/// away counts only if the request names it: it may have been removed.
+void add_remembered_nodes(const Request& request, const Subject& subject) {
+    const auto& [view, config, details, now] = subject;
+    const NodeNames known(subject.all());
+    const auto is_missing = [&](const std::string& name, bool is_away) {
+        return !known.contains(name) && (!is_away || std::ranges::count(request.nodes, name) > 0);
+    };
+    for (const auto& [name, worker] : view.last_seen->workers) {
+        if (is_missing(name, worker.away_since.has_value())) details.workers.push_back({name});
+    }
+    if (!view.druid) return;
+    for (const auto& [name, server] : view.druid->data->servers) {
+        if (is_missing(name, !server.is_listed)) details.servers.push_back({name});
+    }
+}
+
+/// Asks for a stop when the coroutine that owns it ends, as it does when its caller has gone.
+struct StopAtEnd : std::stop_source {
+    StopAtEnd() = default;
+    StopAtEnd(const StopAtEnd&) = delete;
+    StopAtEnd& operator=(const StopAtEnd&) = delete;
+    ~StopAtEnd() { request_stop(); }
+};
+
 }  // namespace
 
 Adviser::Readings::Readings(Adviser& adviser, const std::string& cluster)
@@ -60,8 +85,12 @@ net::Task<std::expected<FoundNodes, std::string>> Adviser::find_nodes(Request re
     if (!snapshot) co_return std::unexpected("The agent has not begun to watch.");
     DetailsByCluster details;
     const auto subjects = subjects_of(request, *snapshot, details);
+    for (const auto& subject : subjects) add_remembered_nodes(request, subject);
     if (needs_all_nodes_for(request, subjects)) {
-        for (const auto& subject : subjects) co_await add_places(request, subject, true, deadline);
+        for (const auto& subject : subjects) {
+            co_await add_places(request, subject, true, deadline);
+            add_remembered_nodes(request, subject);
+        }
     }
     if (const auto mistakes = unmatched_names(request, subjects); !mistakes.empty())
         co_return std::unexpected(
@@ -70,7 +99,10 @@ net::Task<std::expected<FoundNodes, std::string>> Adviser::find_nodes(Request re
     for (const auto& subject : subjects) {
         const auto nodes = subject.named_by(request);
         if (!nodes.empty()) found.cluster = found.nodes.empty() ? subject.view.name : "";
-        for (const auto& node : nodes) found.nodes.push_back(node.name);
+        for (const auto& node : nodes) {
+            found.nodes.push_back(node.name);
+            if (is_restarted(node.kind)) found.restarted.push_back(node.name);
+        }
     }
     sort_without_doubles(found.nodes);
     co_return found;
@@ -120,8 +152,9 @@ net::Task<void> Adviser::add_cheap_details(const Request& request, const Subject
     const auto nodes = subject.named_by(request);
     if (has_kind(nodes, Kind::broker) || has_kind(nodes, Kind::router))
         co_await reader.read_balancers(nodes);
-    if (has_kind(nodes, Kind::worker) || has_kind(nodes, Kind::task))
-        co_await reader.ask_workers(deadline);
+    if (!has_kind(nodes, Kind::worker) && !has_kind(nodes, Kind::task)) co_return;
+    co_await reader.ask_workers(deadline);
+    co_await reader.read_tasks(nodes, request);
 }
 
 net::Task<void> Adviser::add_segments(const Request& request, const Subject& subject,
@@ -139,6 +172,7 @@ net::Task<void> Adviser::add_segments(const Request& request, const Subject& sub
     DetailsReader reader(gates_, board_, settings_(), view.name, details);
     co_await reader.read_workers();
     co_await reader.ask_workers(deadline);
+    co_await reader.read_tasks(nodes, request);
 }
 
 net::Task<Details> Adviser::read_nodes(std::string cluster) {
@@ -170,6 +204,8 @@ net::Task<Details> Adviser::read_segments(std::string cluster, ListBudget& budge
 /// Judges by the newest view, on another thread: a plan goes over all segments for each step.
 net::Task<Advice> Adviser::judge_now(Request request, DetailsByCluster details, Judge judge_nodes) {
     if (!is_view_fresh()) co_return without_fresh_view();
+    const StopAtEnd caller;
+    request.abandoned = caller.get_token();
     auto work = [request, details, judge_nodes, snapshot = board_.latest()]() mutable {
         return stopping::advise(request, subjects_of(request, *snapshot, details), judge_nodes);
     };

@@ -16,6 +16,7 @@ struct FoundNodes {
     std::vector<std::string> nodes;  ///< sorted, as on the page
     std::string
         cluster;  ///< that the request names, or the only one that has such a node; or empty
+    std::vector<std::string> restarted{};  ///< those of `nodes` whose return the agent sees
 };
 
 /// Answers the requests of `ok-to-stop` beside an agent, on its loop. It reads what the agent's

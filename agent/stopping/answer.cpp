@@ -71,7 +71,8 @@ json::object json_of(const Answer& answer) {
         objections.push_back(json::object{{"answer", name_of(one.outcome)},
                                           {"problem", one.problem},
                                           {"impact", one.impact},
-                                          {"remedy", remedy_of(one)}});
+                                          {"remedy", remedy_of(one)},
+                                          {"risk", one.risk ? name_of(*one.risk) : ""}});
     return {{"answer", name_of(answer.outcome())},
             {"exit_status", wording_of(answer.outcome()).exit_status},
             {"final", answer.objections.empty() ||
@@ -89,12 +90,13 @@ json::object json_of(const Answer& whole, const std::vector<Part>& plan) {
     std::string text =
         "Restart in this order, and ask again before each step. The nodes of a step may stop "
         "together.\n";
-    for (const auto& [cluster, kind, answer] : plan) {
+    for (const auto& [cluster, kind, answer, restarts] : plan) {
         if (steps.empty() || plan[steps.size() - 1].cluster != cluster)
             text += fmt::format("\n{}\n", cluster);
         auto& step = steps.emplace_back(json_of(answer)).as_object();
         step["cluster"] = cluster;
         step["tier"] = kind;
+        step["restarts"] = json::value_from(restarts);
         text += fmt::format("{:3}. {:10}  {}\n", steps.size(), kind, fmt::join(answer.nodes, " "));
         for (const auto& one : answer.objections)
             text += fmt::format("{:17}{}\n", "", trimmed(one.problem + " " + remedy_of(one)));

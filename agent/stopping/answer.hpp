@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include <boost/describe/class.hpp>
 #include <boost/json/object.hpp>
 
 #include "stopping/request.hpp"
@@ -35,11 +36,22 @@ struct Answer {
     void object(const std::vector<Objection>& more);
 };
 
+/// What the program that restarts a node must know of it.
+struct PlannedNode {
+    std::string name;
+    std::string kind;
+    std::string host;
+    std::string pod;
+    bool is_disabled = false;  ///< a worker that takes no tasks
+};
+BOOST_DESCRIBE_STRUCT(PlannedNode, (), (name, kind, host, pod, is_disabled))
+
 /// A part of a cluster with its answer: a step of a plan, a host or a zone.
 struct Part {
     std::string cluster;
     std::string name;
     Answer answer;
+    std::vector<PlannedNode> restarts{};  ///< of a step
 };
 
 /// The answer for a person.

@@ -7,6 +7,8 @@
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
 #include "cluster/druid/master_answers.hpp"
+#include "cluster/ingestion/task_answers.hpp"
+#include "config/values.hpp"
 
 namespace druidwatch::stopping {
 
@@ -35,7 +37,74 @@ std::string_view data_source_of(std::string_view id) {
     return id.substr(0, id.rfind('_', end_of_time));
 }
 
+const boost::json::value* value_of_partition(const boost::json::value& task, std::string_view key,
+                                             std::string_view partition) {
+    const auto* values = object_at(task, key);
+    return values ? values->if_contains(partition) : nullptr;
+}
+
+/// The answers of two replicas are a moment apart. So `task` is behind only if it lacks what
+/// `other` has read in some seconds, by its mean rate. The offsets of Kinesis are no amounts, but
+/// Druid tells the lag of each task as a time.
+bool is_behind(const boost::json::value& task, const boost::json::value& other, WallTime now) {
+    constexpr milliseconds tolerated = 5s;
+    const auto* offsets = object_at(other, "currentOffsets");
+    if (!offsets) return false;
+    const auto started =
+        config::parse_wall_time(string_at(other, "startTime")).value_or(WallTime());
+    const auto share =
+        tolerated / std::max<std::chrono::duration<double>>(now - started, 10 * tolerated);
+    return std::ranges::any_of(*offsets, [&](const auto& one) {
+        const auto* own = value_of_partition(task, "currentOffsets", one.key());
+        if (!own) return true;
+        if (*own == one.value()) return false;
+        const auto number = [&](const boost::json::value& of, std::string_view key) {
+            const auto* value = value_of_partition(of, key, one.key());
+            return value && value->is_number() ? std::optional(value->template to_number<double>())
+                                               : std::nullopt;
+        };
+        const auto ahead = number(other, "currentOffsets");
+        if (ahead && own->is_number())
+            return *ahead - own->template to_number<double>() >
+                   share * (*ahead - number(other, "startingOffsets").value_or(*ahead));
+        const auto lag = number(task, "lagMillis");
+        return !lag || *lag - number(other, "lagMillis").value_or(0) >
+                           static_cast<double>(tolerated.count());
+    });
+}
+
 }  // namespace
+
+Result<TasksInStep> parse_tasks_in_step(int status, std::string_view body) {
+    return read_strictly(status, body, [](const boost::json::value& report) {
+        const auto now = config::parse_wall_time(string_at(report, "generationTime")).value();
+        std::map<std::string_view, std::vector<const boost::json::value*>> groups;
+        for (const auto* key : {"activeTasks", "publishingTasks"}) {
+            for (const auto& task : report.at("payload").at(key).as_array())
+                groups[cluster::group_of_task(string_at(task, "id"))].push_back(&task);
+        }
+        TasksInStep tasks;
+        for (const auto& [group, replicas] : groups) {
+            for (const auto* task : replicas)
+                tasks[std::string(string_at(*task, "id"))] = std::ranges::none_of(
+                    replicas, [&](const auto* other) { return is_behind(*task, *other, now); });
+        }
+        return tasks;
+    });
+}
+
+std::vector<cluster::ListedTask> shuffling_jobs(const cluster::TaskList& list) {
+    std::set<std::string_view> shuffling;
+    for (const auto& task : list.tasks) {
+        if (task.type.starts_with("partial_") &&
+            (task.type.ends_with("_generate") || task.type.ends_with("_merge")))
+            shuffling.insert(task.job);
+    }
+    auto jobs = list.tasks;
+    std::erase_if(
+        jobs, [&](const auto& task) { return task.has_ended() || !shuffling.contains(task.id); });
+    return jobs;
+}
 
 Result<std::vector<Worker>> parse_workers(int status, std::string_view body) {
     return read_strictly(status, body, [](const boost::json::value& list) {
@@ -46,6 +115,11 @@ Result<std::vector<Worker>> parse_workers(int status, std::string_view body) {
             workers.push_back({host, druidwatch::text_of(worker, "scheme") + "://" + host,
                                value_to<std::vector<std::string>>(one.at("availabilityGroups")),
                                false, cluster::takes_tasks(one)});
+            if (const auto* tasks = one.as_object().if_contains("runningTasks"))
+                workers.back().tasks = value_to<std::vector<std::string>>(*tasks);
+            workers.back().last_task_ended =
+                config::parse_wall_time(string_at(one, "lastCompletedTaskTime"))
+                    .value_or(WallTime::max());
         }
         return workers;
     });

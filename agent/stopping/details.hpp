@@ -7,6 +7,7 @@
 #include "base/result.hpp"
 #include "cluster/data/data_answers.hpp"
 #include "cluster/druid/answers.hpp"
+#include "cluster/ingestion/task_list.hpp"
 #include "probes/kubernetes/objects.hpp"
 
 namespace druidwatch::stopping {
@@ -18,12 +19,29 @@ struct Worker {
     std::vector<std::string> task_groups{};  ///< the replicas of a task have the same group
     bool answers = false;                    ///< the Overlord lists a dead one for half a minute
     bool takes_tasks = true;                 ///< it is neither disabled nor blacklisted
+    std::vector<std::string> tasks{};
+    /// By the Overlord's clock. A new leader, or a worker that joins, sets it to that time.
+    WallTime last_task_ended = WallTime::max();
 };
 
 /// Reads the Overlord's `workers`:
 ///
 ///     [{"worker":{"scheme":"http","host":"w1:8091"},"availabilityGroups":["index_kafka_a_1"]}]
 Result<std::vector<Worker>> parse_workers(int status, std::string_view body);
+
+/// By task: whether it has read as far as the other replicas of its group.
+using TasksInStep = std::map<std::string, bool>;
+
+/// Reads `supervisor/ID/status`. Druid asks all tasks for their offsets at the same time.
+///
+///     {"generationTime":"...","payload":{"activeTasks":[{"id":"index_kafka_a_1_kppe",
+///      "startTime":"...","startingOffsets":{"0":66},"currentOffsets":{"0":78}}]}}
+Result<TasksInStep> parse_tasks_in_step(int status, std::string_view body);
+
+/// The running jobs with hashed or range partitioning. The subtasks of their first phase leave
+/// files on their workers, and those of the last phase fetch them
+/// (LocalIntermediaryDataManager.java).
+std::vector<cluster::ListedTask> shuffling_jobs(const cluster::TaskList& list);
 
 /// One copy of a segment. A million ids would need 100 MB as texts.
 struct Copy {
@@ -101,6 +119,10 @@ struct PodList {
 /// share the long lists.
 struct Details {
     std::vector<Worker> workers{};
+    /// nullopt for a plan, which asks no supervisor. Then each replica of a task counts.
+    std::optional<TasksInStep> tasks_in_step{};
+    std::vector<cluster::ListedTask> shuffling_jobs{};
+    std::string jobs_error{};
     std::vector<SegmentServer> servers{};
     CopyOnWrite<Segments> segments{};
     std::map<std::string, std::vector<std::string>>

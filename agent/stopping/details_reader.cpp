@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+
 #include "analysis/facts.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
@@ -185,6 +188,57 @@ net::Task<void> DetailsReader::ask_workers(Monotonic deadline) {
     }
 }
 
+/// Those with a task on these nodes that has a replica.
+std::set<std::string> DetailsReader::supervisors_with_replicas(const Nodes& nodes) const {
+    const NodeNames stopping(nodes);
+    std::map<std::string_view, int> replicas;
+    std::set<std::string_view> ending;
+    const auto add = [&](const std::string& node, const std::string& group) {
+        ++replicas[group];
+        if (stopping.contains(node)) ending.insert(group);
+    };
+    for (const auto& worker : details_.workers) {
+        for (const auto& group : worker.task_groups) add(worker.node, group);
+    }
+    for (const auto& pod : details_.listed->pods) add(pod.name, pod.task_group);
+    // A group has the name of the supervisor, or that of its data source.
+    std::set<std::string> ids;
+    for (const auto group : ending) {
+        const auto name = cluster::supervisor_of_group(group);
+        for (const auto& [id, supervisor] : view_.druid->ingestion->supervisors) {
+            if (replicas[group] > 1 && !name.empty() &&
+                (id == name || supervisor.data_source == name))
+                ids.insert(id);
+        }
+    }
+    return ids;
+}
+
+net::Task<void> DetailsReader::read_tasks(const Nodes& nodes, const Request& request) {
+    // While the metadata store fails, Druid repeats these reads for minutes.
+    if (view_.has_lost_primary(now_)) {
+        details_.jobs_error = "the metadata store has no primary";
+        co_return;
+    }
+    cluster::TaskList list;
+    if (has_kind(nodes, Kind::worker))
+        co_await ask_leader(Role::overlord, checks::task_list.request, checks::task_list.parse,
+                            list, details_.jobs_error);
+    details_.shuffling_jobs = shuffling_jobs(list);
+    if (request.plan) co_return;
+    details_.tasks_in_step.emplace();
+    for (const auto& id : supervisors_with_replicas(nodes)) {
+        const auto path = fmt::format("{}/{}/status", cluster::supervisors_path,
+                                      boost::urls::encode(id, boost::urls::unreserved_chars));
+        auto what = checks::supervisor_status.request;
+        what.path = path;
+        TasksInStep tasks;
+        std::string error;  // then no replica counts
+        co_await ask_leader(Role::overlord, what, parse_tasks_in_step, tasks, error);
+        details_.tasks_in_step->merge(tasks);
+    }
+}
+
 net::Task<void> DetailsReader::read_balancers(const Nodes& nodes) {
     constexpr std::size_t tries = 16;  // a balancer may choose at random
     for (const auto& balancer : view_.druid->balancers) {
@@ -315,6 +369,7 @@ net::Task<bool> DetailsReader::read_brokers(Segments& segments) {
 }
 
 std::string DetailsReader::url_of(const SegmentServer& server) const {
+    if (const auto* node = view_.druid->historicals.find(server.name)) return node->url;
     for (const auto& node : view_.druid->historicals) {
         if (node.is_called(server.name)) return node.url;
     }

@@ -25,6 +25,8 @@ class DetailsReader {
     /// Lists the workers again.
     net::Task<void> read_workers();
     net::Task<void> ask_workers(Monotonic deadline);
+    /// Reads what the tasks on these nodes need: the offsets of their replicas, and their jobs.
+    net::Task<void> read_tasks(const Nodes& nodes, const Request& request);
     net::Task<void> read_balancers(const Nodes& nodes);
     net::Task<void> read_segments(ListBudget& budget);
 
@@ -39,6 +41,7 @@ class DetailsReader {
                                std::string& error);
 
     net::Task<void> look_up(std::set<std::string> hosts);
+    std::set<std::string> supervisors_with_replicas(const Nodes& nodes) const;
     std::string obstacle_to_lists(const ListBudget& budget) const;
     net::Task<bool> read_list(SegmentServer& server, Segments& segments);
     net::Task<bool> read_brokers(Segments& segments);

@@ -32,12 +32,15 @@ void add_druid(Nodes& nodes, const cluster::DruidView& druid, Monotonic now) {
 void add_unwatched_processes(Nodes& nodes, const ClusterView& view, Monotonic now) {
     const auto* reported = analysis::reported_processes(view, now);
     if (!reported) return;
+    NodeNames known(nodes);
     for (const auto& process : reported->processes) {
         if (!master_role(process) && process.role != "BROKER" && process.role != "ROUTER") continue;
         const auto names = names_of(process);
-        if (!names.empty() &&
-            std::ranges::none_of(names, [&](const auto& name) { return is_among(nodes, name); }))
-            nodes.push_back({Kind::unwatched, names.front(), names});
+        if (names.empty() ||
+            std::ranges::any_of(names, [&](const auto& name) { return known.contains(name); }))
+            continue;
+        nodes.push_back({Kind::unwatched, names.front(), names});
+        for (const auto& name : names) known.add(name);
     }
 }
 
@@ -76,11 +79,35 @@ void add_other_pods(Nodes& nodes, const ClusterView& view, const Details& detail
     }
 }
 
+std::string plain_name(std::string name) {
+    if (name.starts_with("pod/")) name.erase(0, 4);
+    return name.contains("://") ? std::string(address_of_url(name)) : name;
+}
+
 }  // namespace
 
+NodeNames::NodeNames(const Nodes& nodes) {
+    for (const auto& node : nodes) {
+        add(node.name);
+        for (const auto& name : node.also) add(name);
+    }
+}
+
+void NodeNames::add(const std::string& name) {
+    names_.insert(one_name_of_address(plain_name(name)));
+}
+
+bool NodeNames::contains(const std::string& name) const {
+    return names_.contains(one_name_of_address(plain_name(name)));
+}
+
+bool NodeNames::has_name_of(const Node& node) const {
+    return contains(node.name) ||
+           std::ranges::any_of(node.also, [&](const auto& name) { return contains(name); });
+}
+
 bool Node::is_called(std::string other) const {
-    if (other.starts_with("pod/")) other.erase(0, 4);
-    if (other.contains("://")) other = address_of_url(other);
+    other = plain_name(std::move(other));
     const auto is_it = [&](const auto& one) { return one == other || is_same_address(one, other); };
     return is_it(name) || std::ranges::any_of(also, is_it);
 }
@@ -127,8 +154,9 @@ Nodes nodes_of(const ClusterView& view, const config::Cluster& config, const Det
         add_unwatched_processes(nodes, view, now);
         add_dependencies(nodes, view);
     }
+    const NodeNames watched(nodes);
     for (const auto& server : details.servers) {
-        if (!is_among(nodes, server.name)) nodes.push_back({Kind::historical, server.name});
+        if (!watched.contains(server.name)) nodes.push_back({Kind::historical, server.name});
     }
     for (const auto& worker : details.workers) nodes.push_back({Kind::worker, worker.node});
     find_hosts(nodes, view, config, details);
@@ -138,6 +166,7 @@ Nodes nodes_of(const ClusterView& view, const config::Cluster& config, const Det
 }
 
 Nodes chosen(Nodes nodes, const Request& request, const Details& details) {
+    if (!request.names_nodes() && !request.plan) return {};
     // A host may be known by a name that only one of its nodes has.
     std::set<std::string> hosts;
     for (const auto& node : nodes) {
@@ -145,11 +174,20 @@ Nodes chosen(Nodes nodes, const Request& request, const Details& details) {
                                 [&](const auto& host) { return node.is_on(host, details); }))
             hosts.insert(node.host);
     }
+    NodeNames named;
+    for (const auto& name : request.nodes) named.add(name);
+    const auto is_chosen = [&](const Node& node) {
+        return (request.kinds.empty() || request.kinds.contains(node.kind)) &&
+               (!request.names_nodes() || hosts.contains(node.host) ||
+                std::ranges::count(request.zones, node.zone) > 0 || named.has_name_of(node));
+    };
+    std::set<std::string> whole_hosts;
+    for (const auto& node : nodes) {
+        if (request.by_host && is_restarted(node.kind) && is_chosen(node))
+            whole_hosts.insert(node.host);
+    }
     std::erase_if(nodes, [&](const Node& node) {
-        return !request.plan && !hosts.contains(node.host) &&
-               std::ranges::count(request.zones, node.zone) == 0 &&
-               std::ranges::none_of(request.nodes,
-                                    [&](const auto& name) { return node.is_called(name); });
+        return request.by_host ? !whole_hosts.contains(node.host) : !is_chosen(node);
     });
     return nodes;
 }

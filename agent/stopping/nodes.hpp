@@ -1,16 +1,12 @@
 #pragma once
 
+#include <unordered_set>
+
 #include "cluster/cluster_view.hpp"
 #include "stopping/details.hpp"
 #include "stopping/request.hpp"
 
 namespace druidwatch::stopping {
-
-/// In the order of a rolling restart. That of Druid's processes is from its page "Rolling updates".
-/// `task` is a pod. `unwatched` is a process of Druid that the agent does not ask. `dependency` is
-/// a ZooKeeper or a database, if the file lacks that section.
-BOOST_DEFINE_ENUM_CLASS(Kind, historical, worker, broker, router, overlord, master, zookeeper,
-                        metadata, task, unwatched, balancer, endpoint, dependency)
 
 /// Whether the host of a node is known, or why it is not.
 enum class Place {
@@ -31,6 +27,7 @@ struct Node {
     std::vector<std::string> host_names{};  ///< every name and address of it
     std::string zone{};
     Place place = Place::known;
+    std::string pod{};
 
     /// It may be a load balancer or a Service, and then belongs to no single host.
     bool may_be_proxy() const { return kind >= Kind::balancer; }
@@ -42,11 +39,25 @@ struct Node {
 
 using Nodes = std::vector<Node>;
 
+/// Finds at once whether a name is that of any of some nodes, as `Node::is_called` does for one.
+class NodeNames {
+  public:
+    NodeNames() = default;
+    explicit NodeNames(const Nodes& nodes);
+
+    void add(const std::string& name);
+    bool contains(const std::string& name) const;
+    bool has_name_of(const Node& node) const;
+
+  private:
+    std::unordered_set<std::string> names_;
+};
+
 /// All nodes of a cluster, also those that the agent does not watch, with their places.
 Nodes nodes_of(const cluster::ClusterView& view, const config::Cluster& config,
                const Details& details, Monotonic now);
 
-/// Those that the request names.
+/// Those that the request names. A plan without names has all.
 Nodes chosen(Nodes nodes, const Request& request, const Details& details);
 
 bool is_among(const Nodes& nodes, const std::string& name);

@@ -120,6 +120,7 @@ std::string namespace_in(const std::string& host, const Details& details) {
 
 void put_into_pod(Node& node, const cluster::Pod& pod) {
     node.also.push_back(pod.name);
+    node.pod = pod.name;
     node.host = pod.worker;
     node.host_names = {node.host};
     if (node.host.empty()) node.place = Place::nowhere;

@@ -5,7 +5,8 @@
 
 namespace druidwatch::stopping {
 
-/// An order in which all these nodes can restart: by `Kind`, and leaders last.
+/// An order in which all these nodes can restart: by `Kind` or by host, and leaders last. It is
+/// cut short if the request is abandoned.
 std::vector<Part> plan_restart(const cluster::ClusterView& view, const Details& details,
                                Nodes nodes, const Request& request, Monotonic now);
 

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <ranges>
 
+#include <boost/describe/enum_from_string.hpp>
 #include <boost/url/parse_query.hpp>
 #include <fmt/ranges.h>
+
+#include "analysis/evidence_lines.hpp"
 
 namespace druidwatch::stopping {
 
@@ -12,7 +15,7 @@ namespace {
 
 constexpr auto risk_names =
     std::to_array<std::string_view>({"single-copy", "single-node", "failover", "commit-wait",
-                                     "tasks", "sticky-balancer", "other-parts"});
+                                     "tasks", "sticky-balancer", "other-parts", "election"});
 
 /// Returns what is wrong with the parameter; else an empty text.
 std::string add_parameter(Request& request, const std::string& key, const std::string& value) {
@@ -24,9 +27,17 @@ std::string add_parameter(Request& request, const std::string& key, const std::s
         request.zones.push_back(value);
     } else if (key == "cluster") {
         request.cluster = value;
-    } else if (key == "remove" || key == "plan") {
+    } else if (key == "remove" || key == "plan" || key == "by-host") {
         if (value != "true" && value != "false") return key + ": write true or false";
-        (key == "plan" ? request.plan : request.remove) = value == "true";
+        (key == "plan"     ? request.plan
+         : key == "remove" ? request.remove
+                           : request.by_host) = value == "true";
+    } else if (key == "kind") {
+        Kind kind{};
+        if (!boost::describe::enum_from_string(value.c_str(), kind) || !is_restarted(kind))
+            return "kind: write historical, worker, broker, router, overlord, master, zookeeper or "
+                   "metadata";
+        request.kinds.insert(kind);
     } else if (key == "accept") {
         const auto index = std::ranges::find(risk_names, value) - risk_names.begin();
         if (index == std::ssize(risk_names))
@@ -52,6 +63,17 @@ std::string add_to_request(Request& request, const std::string& key, const std::
     return {};
 }
 
+std::expected<std::string, std::string> choose_cluster(const std::string& wanted,
+                                                       const std::vector<std::string>& names) {
+    if (wanted.empty() && names.size() == 1) return names.front();
+    if (std::ranges::count(names, wanted) > 0) return wanted;
+    return std::unexpected(fmt::format("{} This agent watches {}.",
+                                       wanted.empty()
+                                           ? "Name the cluster with --cluster.name."
+                                           : fmt::format("No cluster is called {}.", wanted),
+                                       analysis::enumerate_some(names)));
+}
+
 std::expected<Request, std::string> parse_request(std::string_view query) {
     const auto parameters = boost::urls::parse_query(query);
     if (!parameters) return std::unexpected("the query can't be read");
@@ -61,11 +83,11 @@ std::expected<Request, std::string> parse_request(std::string_view query) {
             add_to_request(request, parameter.key.decode(), parameter.value.decode());
         if (!wrong.empty()) return std::unexpected(wrong);
     }
-    const bool names_any =
-        !request.nodes.empty() || !request.hosts.empty() || !request.zones.empty();
-    if (request.plan && (names_any || request.remove))
-        return std::unexpected("a plan restarts all nodes: name none, and remove none");
-    if (!request.plan && !names_any)
+    if (request.plan && request.remove)
+        return std::unexpected("a plan restarts nodes, and removes none");
+    if (!request.plan && (request.by_host || !request.kinds.empty()))
+        return std::unexpected("`kind` and `by-host` are only for a plan");
+    if (!request.plan && !request.names_nodes())
         return std::unexpected("name a node, a host or a zone, or ask for the plan");
     return request;
 }

@@ -3,15 +3,12 @@
 #include <algorithm>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/queries/query_faults.hpp"
-#include "analysis/reported_processes.hpp"
+#include "analysis/returns.hpp"
 #include "base/text.hpp"
 #include "cluster/all_checks.hpp"
 #include "invariants/masters/role.hpp"
-#include "invariants/queries/broker.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 #include "stopping/dead_nodes.hpp"
-#include "stopping/places.hpp"
 
 namespace druidwatch::stopping {
 
@@ -21,71 +18,11 @@ using cluster::ProbeStatus;
 using invariants::State;
 using Names = Situation::Names;
 
-/// Whether the agent knows how the node is now: it has just answered or refused.
-bool has_fresh_result(const analysis::Facts& facts, const std::string& node) {
-    const auto result = facts.newest_results().find(node);
-    return result != facts.newest_results().end() &&
-           facts.now - result->second.at <= oldest_answer &&
-           result->second.reach != ProbeStatus::no_response;
-}
-
 bool is_down_or_failing(const analysis::Facts& facts, const std::string& name) {
     return std::ranges::any_of(
         std::array{Tier::zookeeper, Tier::metadata, Tier::master, Tier::broker, Tier::router,
                    Tier::balancer, Tier::historical},
         [&](Tier tier) { return facts.status_of(tier, name).status >= analysis::Status::failing; });
-}
-
-bool is_in_unready_pod(const cluster::ClusterView& view, const Details& details,
-                       const std::string& node) {
-    const auto* pod = pod_of(view, details, node);
-    return pod && pod->state != cluster::PodState::ready;
-}
-
-/// The nodes that stop, and those that must not count although they may still answer.
-Names gone_after(const analysis::Facts& before, const Details& details, const Nodes& stopping) {
-    const auto& view = before.view;
-    Names gone;
-    cluster::for_each_node(view, [&](const auto& node) {
-        if (is_among(stopping, node.node) || is_in_unready_pod(view, details, node.node) ||
-            !has_fresh_result(before, node.node))
-            gone.insert(node.node);
-    });
-    for (const auto& [key, node] : view.recent_failures.nodes) {
-        if (node.fault != cluster::Intermittence::none) gone.insert(key.second);
-    }
-    if (!view.druid) return gone;
-    for_each_process_kind(*view.druid, [&](const auto& nodes) {
-        for (const auto& node : nodes) {
-            if ((node.was_listed() && node.unannounced_since) ||
-                (view.zookeeper && view.zookeeper->announced(node.node, before.now) == false))
-                gone.insert(node.node);
-        }
-    });
-    for (const auto& verdict : invariants::broker::view_diverges(view, before.now)) {
-        if (verdict.state == State::violated) gone.insert(verdict.node);
-    }
-    return gone;
-}
-
-cluster::ClusterView without(cluster::ClusterView view, const Names& gone, Monotonic now) {
-    // Later than every answer, so that no old answer through a Router shows that they work.
-    const auto at = Instant{now, analysis::wall_time(view, now)} + 1ms;
-    const auto refuse = [&](auto* history) {
-        if (history)
-            history->record({.asked = at,
-                             .answered = at + 1ms,
-                             .answer = std::unexpected(Failure{.reason = Reason::refused})});
-    };
-    cluster::for_each_node(view, [&]<class One>(One& node) {
-        if (!gone.contains(node.node)) return;
-        node.peer_observation.reset();
-        cluster::for_each_check(cluster::checks_of<One>,
-                                [&](const auto& check) { refuse(check.of(node)); });
-        if constexpr (std::same_as<One, cluster::DatabaseNode>) refuse(&node.state);
-    });
-    if (view.druid) view.druid->assumed_stopped = std::vector(gone.begin(), gone.end());
-    return view;
 }
 
 void judge_druid(Stop& stop) {
@@ -143,22 +80,25 @@ bool is_repaired_by(const Stop& stop, const watch::Part& part) {
 /// Each part of the health must be proved without the nodes that are silent or just leaving. The
 /// nodes that stop are left to the judges of their tiers, because no view can show that another
 /// node will take over.
-void require_all_parts(Stop& stop, Situation& situation) {
+void require_all_parts(Stop& stop) {
+    auto& situation = stop.situation;
     if (stop.before.view.metadata && !has_kind(stop.nodes, Kind::metadata)) require_commits(stop);
-    auto leaving = gone_after(stop.before, stop.details, {});
+    auto leaving = situation.unreliable(stop.details);
     std::erase_if(leaving, [&](const auto& node) {
         return stop.has(node) && has_fresh_result(stop.before, node);
     });
-    // The stop of a Historical that fails queries is the repair.
-    if (stop.before.view.druid) {
-        for (const auto& server : analysis::unusable_servers(stop.before)) {
-            if (stop.has(server))
-                leaving.insert(analysis::label_of_server(stop.before.druid(), server));
-        }
+    // The stop of a node that fails queries is the repair. So a part may be proved with that node,
+    // or without it.
+    auto repaired = leaving;
+    for (const auto& node : situation.failing_queries()) {
+        if (stop.has(node)) repaired.insert(node);
     }
+    const auto& after_repair = situation.unproved_without(repaired);
     const auto& at_present = situation.unproved_without({});
     for (const auto& part : situation.unproved_without(leaving)) {
-        if (is_repaired_by(stop, part)) continue;
+        if (is_repaired_by(stop, part) ||
+            std::ranges::count(after_repair, part.name, &watch::Part::name) == 0)
+            continue;
         const auto known = std::ranges::find(at_present, part.name, &watch::Part::name);
         const bool is_broken =
             known != at_present.end() && known->state == watch::PartState::broken;
@@ -177,13 +117,46 @@ void require_all_parts(Stop& stop, Situation& situation) {
     }
 }
 
+/// If the new process of another node fails, as with a bad release, this one will fail, too. That
+/// does not matter for a node that does no work anyway.
+void require_no_restart(Stop& stop) {
+    std::vector<std::string> others;
+    for (const auto& node : stop.nodes) {
+        auto its = stop.situation.restarting(node.kind);
+        std::erase_if(its, [&](const auto& other) { return stop.has(other); });
+        const bool is_idle = !its.empty() && stop.before.view.last_seen->find(node.name) &&
+                             !does_its_work(stop.before, node.name);
+        if (!is_idle) others.insert(others.end(), its.begin(), its.end());
+    }
+    if (others.empty()) return;
+    sort_without_doubles(others);
+    stop.object(
+        {.outcome = Outcome::not_now,
+         .problem = fmt::format("Another node of this kind is not back from its restart: {}.",
+                                analysis::enumerate_some(others)),
+         .remedy = "Wait until it does its work. If it does not start, repair it first.",
+         .risk = Risk::other_parts});
+}
+
+/// The nodes that must not count after the stop. The judges of Historicals and workers read only
+/// the details, so a stop of such nodes needs no view of its own.
+Names gone_after(Situation& situation, const Details& details, const Nodes& stopping) {
+    auto gone = situation.unreliable(details);
+    if (std::ranges::all_of(stopping, [](const Node& node) { return node.kind <= Kind::worker; }))
+        return gone;
+    const NodeNames names(stopping);
+    cluster::for_each_node(situation.facts.view, [&](const auto& node) {
+        if (names.contains(node.node)) gone.insert(node.node);
+    });
+    return gone;
+}
+
 Answer answer_to(Situation& situation, const Details& details, const Nodes& nodes,
                  const Request& request, bool judges_segments) {
     const auto& before = situation.facts;
     const auto& view = before.view;
-    const auto view_after = without(view, gone_after(before, details, nodes), before.now);
-    const analysis::Facts after(view_after, before.now);
-    Stop stop{before, after, details, nodes, request, before.now, judges_segments};
+    const auto& after = situation.without(gone_after(situation, details, nodes));
+    Stop stop{situation, before, after, details, nodes, request, before.now, judges_segments};
     for (const auto& node : nodes) stop.answer.nodes.push_back(node.name);
     if (view.kubernetes && !view.kubernetes->is_current())
         stop.object({Outcome::unknown, "The pods can't be read. " + view.kubernetes->error});
@@ -206,18 +179,12 @@ Answer answer_to(Situation& situation, const Details& details, const Nodes& node
                    node.kind == Kind::balancer;
         }))
         judge_druid(stop);
-    if (stop.answer.objections.empty()) require_all_parts(stop, situation);
+    if (stop.answer.objections.empty() && !request.is_failure) require_no_restart(stop);
+    if (stop.answer.objections.empty()) require_all_parts(stop);
     return std::move(stop.answer);
 }
 
 }  // namespace
-
-const std::vector<watch::UnprovedPart>& Situation::unproved_without(const Names& nodes) {
-    const auto [known, is_new] = unproved_.try_emplace(nodes);
-    if (is_new)
-        known->second = watch::unproved_parts({without(facts.view, nodes, facts.now), facts.now});
-    return known->second;
-}
 
 Answer judge(Situation& situation, const Details& details, const Nodes& nodes,
              const Request& request) {
@@ -229,7 +196,7 @@ Answer judge_without_segments(Situation& situation, const Details& details, cons
     return answer_to(situation, details, nodes, request, false);
 }
 
-bool Stop::has(const std::string& node) const { return is_among(nodes, node); }
+bool Stop::has(const std::string& node) const { return names.contains(node); }
 
 bool Stop::is_pod_unready(const std::string& node) const {
     return is_in_unready_pod(before.view, details, node);
@@ -273,14 +240,15 @@ void Stop::lose_tier(std::string problem, std::string impact, std::size_t stoppe
 
 void Stop::wait_for(const std::vector<std::string>& others, std::string problem,
                     std::string impact) {
-    const auto names = analysis::enumerate_some(others);
+    const auto listed = analysis::enumerate_some(others);
     if (std::ranges::any_of(others, [&](const auto& node) {
             return (!has_fresh_result(before, node) ||
                     before.newest_results().at(node).reach >= ProbeStatus::not_allowed) &&
                    !is_pod_unready(node) && !is_down_or_failing(before, node);
         }))
-        return object({Outcome::unknown,
-                       fmt::format("It depends on {}, and the agent lacks fresh answers.", names)});
+        return object(
+            {Outcome::unknown,
+             fmt::format("It depends on {}, and the agent lacks fresh answers.", listed)});
     object({Outcome::not_now, std::move(problem), std::move(impact), remedy_for(others)});
 }
 

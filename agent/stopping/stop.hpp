@@ -2,29 +2,9 @@
 
 #include "invariants/verdict.hpp"
 #include "stopping/answer.hpp"
-#include "stopping/nodes.hpp"
-#include "watch/health.hpp"
+#include "stopping/situation.hpp"
 
 namespace druidwatch::stopping {
-
-/// Whatever the intervals are, an older answer allows no stop.
-inline constexpr seconds oldest_answer{10};
-
-/// A cluster at one moment, before any stop. The page and the plan ask about each node, and these
-/// questions share the evaluation of the cluster's parts.
-class Situation {
-  public:
-    using Names = std::set<std::string, std::less<>>;
-
-    Situation(const cluster::ClusterView& view, Monotonic now) : facts(view, now) {}
-    /// The parts that are broken or unknown if these nodes refuse all connections.
-    const std::vector<watch::UnprovedPart>& unproved_without(const Names& nodes);
-
-    const analysis::Facts facts;
-
-  private:
-    std::map<Names, std::vector<watch::UnprovedPart>> unproved_;
-};
 
 /// Judges whether these nodes may stop together. A yes needs the proof that each part of the
 /// cluster works afterwards, with nodes that serve now and are not ending. It does no I/O.
@@ -39,6 +19,7 @@ Answer judge_without_segments(Situation& situation, const Details& details, cons
 /// One stop while it is judged. The functions below ask the rules of the alerts about `after`, and
 /// add to `answer`.
 struct Stop {
+    Situation& situation;
     const analysis::Facts& before;
     /// Here the nodes refuse all connections. So do others that are just leaving, or not back yet.
     const analysis::Facts& after;
@@ -48,6 +29,7 @@ struct Stop {
     Monotonic now;
     bool judges_segments = true;
     Answer answer{};
+    NodeNames names{nodes};
 
     bool has(const std::string& node) const;
     /// Whether the node is in a pod that starts, ends or fails. Then nothing may rely on the node.
@@ -86,6 +68,7 @@ void judge_routers(Stop& stop);
 void judge_balancers(Stop& stop);
 // In stop_data.cpp.
 void judge_historicals(Stop& stop);
+// In stop_workers.cpp.
 void judge_tasks(Stop& stop);
 void judge_workers(Stop& stop);
 

@@ -2,13 +2,12 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/queries/limited_brokers.hpp"
-#include "analysis/queries/query_faults.hpp"
 #include "invariants/data/segments.hpp"
 #include "stopping/stop.hpp"
 
 namespace druidwatch::stopping {
 
-// Historicals with their segments, and workers with their tasks.
+// Historicals with their segments.
 
 namespace {
 
@@ -24,48 +23,29 @@ std::vector<cluster::Rule> rules_of(const Stop& stop, const std::string& source)
                              segments.config.aliases);
 }
 
-std::int64_t bytes_known(const cluster::ServersSeen& seen, const std::string& server) {
-    const auto found = std::ranges::lower_bound(seen.historicals, server);
-    return found == seen.historicals.end() || *found != server
-               ? 0
-               : seen.bytes_at(static_cast<std::size_t>(found - seen.historicals.begin()));
-}
-
-/// A Broker knows the segments of a server if it counts as many bytes there as the Coordinator. Its
-/// own lists cost it seconds, and need a permission for each data source.
-bool do_brokers_know(const Stop& stop, const SegmentServer& server) {
-    return std::ranges::all_of(stop.before.druid().brokers, [&](const cluster::Broker& broker) {
-        const auto seen = stop.details.segments->of_brokers.find(broker.node);
-        if (seen == stop.details.segments->of_brokers.end() || stop.has(broker.node)) return true;
-        const auto bytes = bytes_known(seen->second, server.name);
-        const auto* settings = broker.settings.current(stop.now);
-        if (settings && !settings->usable.watches_tier(server.tier)) return true;
-        if (!settings || settings->usable.watched_data_sources.empty())
-            return bytes == server.bytes;
-        // It ignores some data sources on purpose.
-        return bytes > 0 || std::ranges::none_of(seen->second.historicals, [&](const auto& one) {
-                   return stop.has(one) && bytes_known(seen->second, one) > 0;
-               });
+/// A Broker that ignores some data sources on purpose may know no segment of a server. That counts
+/// only if it uses a server that stops.
+bool does_doubt_count(const Stop& stop, const cluster::Broker& broker) {
+    if (stop.has(broker.node)) return false;
+    const auto* settings = broker.settings.current(stop.now);
+    if (!settings || settings->usable.watched_data_sources.empty()) return true;
+    const auto& seen = stop.details.segments->of_brokers.at(broker.node);
+    return std::ranges::any_of(seen.historicals, [&](const auto& one) {
+        return stop.has(one) && bytes_known(seen, one) > 0;
     });
 }
 
 Standing standing_of(const Stop& stop, const SegmentServer& server,
-                     const std::set<std::string>& unusable) {
+                     const HistoricalsNow::Server& known) {
     if (stop.has(server.name)) return Standing::stops;
     if (std::ranges::count(stop.details.segments->config.clones, server.name) > 0)
         return Standing::clone;
     if (!server.is_ready) return Standing::silent;
-    if (unusable.contains(server.name)) return Standing::not_yet;
-    // A pod that is gone has no address any more, but its node still has the old name.
-    const bool is_leaving =
-        stop.is_pod_unready(server.name) ||
-        (stop.before.view.kubernetes &&
-         std::ranges::any_of(stop.before.druid().historicals, [&](const auto& one) {
-             return stop.before.view.is_pod_unready(one.node) && one.is_called(server.name);
-         }));
-    return *server.is_ready && !is_leaving && server.copies && do_brokers_know(stop, server)
-               ? Standing::serves
-               : Standing::not_yet;
+    const auto counts = [&](const cluster::Broker* broker) {
+        return does_doubt_count(stop, *broker);
+    };
+    return known.is_fit && std::ranges::none_of(known.doubting_brokers, counts) ? Standing::serves
+                                                                                : Standing::not_yet;
 }
 
 /// The copies that a segment of this data source should have. If its rules differ, the lowest
@@ -150,25 +130,17 @@ std::string describe_counts(const Counts& counts) {
     return enumerate_some(parts);
 }
 
-bool is_listed(const Details& details, const cluster::Historical& node) {
-    return std::ranges::count(details.servers, node.node, &SegmentServer::name) > 0 ||
-           std::ranges::any_of(details.servers,
-                               [&](const auto& server) { return node.is_called(server.name); });
-}
-
 /// A Coordinator that has just started knows less than the Brokers.
-bool are_own_segments_known(const Stop& stop) {
-    for (const auto& server : stop.details.servers) {
-        const auto knows_more = [&](const auto& seen) {
-            return bytes_known(seen.second, server.name) > server.bytes;
-        };
-        if (stop.has(server.name) &&
-            (!server.copies || std::ranges::any_of(stop.details.segments->of_brokers, knows_more)))
+bool are_own_segments_known(const Stop& stop, const std::vector<Standing>& servers) {
+    const auto& known = stop.situation.historicals(stop.details);
+    for (std::size_t i = 0; i < servers.size(); ++i) {
+        if (servers[i] == Standing::stops &&
+            (!stop.details.servers[i].copies || known.servers[i].do_brokers_know_more))
             return false;
     }
-    return std::ranges::all_of(stop.before.druid().historicals, [&](const auto& node) {
-        return !stop.has(node.node) || is_listed(stop.details, node) ||
-               probe_status(node.ready, stop.now) == cluster::ProbeStatus::down;
+    return std::ranges::all_of(known.unlisted, [&](const cluster::Historical* node) {
+        return !stop.has(node->node) ||
+               probe_status(node->ready, stop.now) == cluster::ProbeStatus::down;
     });
 }
 
@@ -179,8 +151,8 @@ std::vector<std::string> absent_servers(const Stop& stop, const std::vector<Stan
         if (servers[i] == Standing::not_yet || servers[i] == Standing::silent)
             absent.push_back(stop.details.servers[i].name);
     }
-    for (const auto& node : stop.before.druid().historicals) {
-        if (!stop.has(node.node) && !is_listed(stop.details, node)) absent.push_back(node.node);
+    for (const auto* node : stop.situation.historicals(stop.details).unlisted) {
+        if (!stop.has(node->node)) absent.push_back(node->node);
     }
     return absent;
 }
@@ -282,10 +254,6 @@ void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
     }
 }
 
-bool keeps_running(const Stop& stop, const Worker& worker) {
-    return worker.answers && !stop.has(worker.node) && !stop.is_pod_unready(worker.node);
-}
-
 }  // namespace
 
 void judge_historicals(Stop& stop) {
@@ -314,70 +282,19 @@ void judge_historicals(Stop& stop) {
     if (auto why = analysis::why_copies_are_unclear(*stop.before.druid().data, brokers);
         !why.empty())
         return stop.object({Outcome::unknown, std::move(why)});
-    if (!are_own_segments_known(stop))
+    const auto& known = stop.situation.historicals(stop.details).servers;
+    std::vector<Standing> servers;
+    servers.reserve(known.size());
+    for (std::size_t i = 0; i < known.size(); ++i)
+        servers.push_back(standing_of(stop, stop.details.servers[i], known[i]));
+    if (!are_own_segments_known(stop, servers))
         return stop.object({Outcome::unknown,
                             "The Coordinator does not know which segments these nodes have now.",
                             {},
                             "Ask again."});
-    std::vector<Standing> servers;
-    servers.reserve(stop.details.servers.size());
-    const auto unusable = analysis::unusable_servers(stop.before);
-    for (const auto& server : stop.details.servers)
-        servers.push_back(standing_of(stop, server, unusable));
     judge_fates(stop, servers, {}, {});
     for (const auto& [broker, usable] : brokers) judge_fates(stop, servers, usable, broker);
     if (stop.request.remove) judge_removal(stop, servers);
-}
-
-void judge_tasks(Stop& stop) {
-    std::set<std::string> ending;
-    std::set<std::string> staying;
-    for (const auto& worker : stop.details.workers) {
-        const auto& groups = worker.task_groups;
-        if (stop.has(worker.node)) ending.insert(groups.begin(), groups.end());
-        if (keeps_running(stop, worker)) staying.insert(groups.begin(), groups.end());
-    }
-    for (const auto& pod : stop.details.listed->pods) {
-        if (pod.task_group.empty()) continue;
-        if (stop.has(pod.name)) {
-            ending.insert(pod.task_group);
-        } else if (pod.state == cluster::PodState::ready) {
-            staying.insert(pod.task_group);
-        }
-    }
-    std::vector<std::string> lost;
-    std::ranges::set_difference(ending, staying, std::back_inserter(lost));
-    if (lost.empty())
-        return stop.note(ending.empty() ? "No task runs there."
-                                        : "Each task there has a replica on another worker.");
-    stop.object(
-        {Outcome::not_now,
-         fmt::format("These tasks have no replica on another worker: {}.", enumerate_some(lost)),
-         "The tasks would fail, and queries would lack their newest rows.",
-         fmt::format("Disable the worker ({}), and wait until its tasks have ended. Enable it "
-                     "again after the restart.",
-                     has_kind(stop.nodes, Kind::worker) ? "POST /druid/worker/v1/disable"
-                                                        : "kubectl cordon"),
-         Risk::tasks});
-}
-
-void judge_workers(Stop& stop) {
-    bool is_any_disabled = false;
-    for (const auto& worker : stop.details.workers) {
-        if (keeps_running(stop, worker) && worker.takes_tasks) return;
-        is_any_disabled |= !stop.has(worker.node) && !worker.takes_tasks;
-    }
-    const auto stopped =
-        static_cast<std::size_t>(std::ranges::count(stop.nodes, Kind::worker, &Node::kind));
-    const auto* impact = "No task could start, and ingestion would stop.";
-    if (stopped == stop.details.workers.size())
-        return stop.lose_tier("No worker would be left.", impact, stopped, false);
-    if (is_any_disabled)
-        return stop.object({Outcome::not_now, "No other worker answers and is enabled.", impact,
-                            "Enable another worker (POST /druid/worker/v1/enable), or wait until "
-                            "it is no longer blacklisted."});
-    stop.object({Outcome::not_now, "No other worker answers and is ready.", impact,
-                 "Start or enable another worker first."});
 }
 
 }  // namespace druidwatch::stopping

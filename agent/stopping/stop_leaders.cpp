@@ -84,6 +84,27 @@ void require_no_dead_entry(Stop& stop) {
     }
 }
 
+/// A leader that loses its member must be elected again. A standby that is just starting may win
+/// that election, and nobody leads until it has started.
+void require_standbys(Stop& stop) {
+    std::vector<std::string> absent;
+    for (const auto& master : stop.before.druid().masters) {
+        const auto is_absent = [&](Role role) {
+            const auto readiness = analysis::readiness_of(stop.before, role, master);
+            return readiness != Readiness::leads && readiness != Readiness::ready &&
+                   !invariants::role::may_lack_role(stop.before, role, master);
+        };
+        if (!stop.has(master.node) && std::ranges::any_of(master.role_list(), is_absent))
+            absent.push_back(master.node);
+    }
+    if (absent.empty()) return;
+    stop.object(
+        {Outcome::not_now,
+         fmt::format("A standby master is away or starting: {}.", analysis::enumerate_some(absent)),
+         "If the leader loses its connection to ZooKeeper, nobody may lead for a minute.",
+         stop.remedy_for(absent), Risk::other_parts});
+}
+
 /// Any standby may win the next election. Returns those whose access was not checked.
 std::vector<std::string> require_database_of_standbys(Stop& stop, Role role) {
     using enum analysis::DatabaseAccess;
@@ -193,6 +214,7 @@ void judge_zookeeper(Stop& stop) {
     require_no_dead_entry(stop);
     if (!stop.before.view.druid) return;
     for (const auto role : cluster::both_roles) require_database_of_standbys(stop, role);
+    if (stop.answer.objections.empty() && !stop.request.is_failure) require_standbys(stop);
     stop.note(
         "A leading master that loses its connection to ZooKeeper steps down. The election "
         "takes some seconds.");

@@ -1,9 +1,10 @@
 #include "stopping/window_request.hpp"
 
+#include <regex>
+
 #include <boost/url/parse_query.hpp>
 #include <fmt/ranges.h>
 
-#include "analysis/evidence_lines.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "config/maintenance.hpp"
@@ -34,13 +35,11 @@ Parsed<std::string> parse_alert(std::string_view text) {
         meant ? fmt::format("did you mean {}?", *meant) : "`druidwatch runbook` lists the alerts"});
 }
 
-Parsed<milliseconds> parse_length(std::string_view text) {
-    constexpr auto longest = alerting::CommandWindows::longest;
-    const auto length = config::parse_duration(text);
-    if (!length || (*length >= 1s && *length <= longest)) return length;
-    return std::unexpected(
-        Complaint{fmt::format("a window can't last for {}", text),
-                  fmt::format("write a time from 1s to {} days", longest / 24h)});
+/// People type "1h 30 min" into the page.
+std::string without_words(std::string_view duration) {
+    static const std::regex unit(
+        R"(\s*(?:(s)ec(?:ond)?s?|(m)in(?:ute)?s?|(h)ours?|(d)ays?)\s*|\s+(?=\D)|^\s+|\s+$|([a-z])\s+)");
+    return std::regex_replace(std::string(duration), unit, "$1$2$3$4$5");
 }
 
 Parsed<std::string> parse_author(std::string_view text) {
@@ -62,6 +61,10 @@ std::string add_parameter(WindowRequest& request, const std::string& key,
     if (key == "for") return read(parse_length, request.length);
     if (key == "reason") return read(config::parse_reason, request.reason);
     if (key == "by") return read(parse_author, request.author);
+    if (key == "until-back" || key == "all") {
+        (key == "all" ? request.ends_all : request.until_back) = value == "true";
+        return value == "true" || value == "false" ? "" : key + ": write true or false";
+    }
     if (key == "node" || key == "host" || key == "zone" || key == "cluster")
         return add_to_request(request.nodes, key, value);
     return fmt::format("unknown parameter `{}`", key);
@@ -81,6 +84,18 @@ std::string why_none_has_ended(const std::string& name, const watch::Snapshot& s
 }
 
 }  // namespace
+
+Parsed<milliseconds> parse_length(std::string_view text) {
+    constexpr auto longest = alerting::CommandWindows::longest;
+    const auto length = config::parse_duration(without_words(text.substr(0, 100)));
+    if (!length)
+        return std::unexpected(Complaint{fmt::format("`{}` is not a duration", text),
+                                         "write a time such as 30m, 1h 30m or 2d"});
+    if (*length >= 1s && *length <= longest) return length;
+    return std::unexpected(
+        Complaint{fmt::format("a window can't last for {}", text),
+                  fmt::format("write a time from 1s to {} days", longest / 24h)});
+}
 
 std::string WindowRequest::title() const {
     constexpr std::size_t longest = 500;
@@ -109,14 +124,20 @@ std::expected<WindowRequest, std::string> parse_window_request(std::string_view 
             add_parameter(request, parameter.key.decode(), parameter.value.decode(as_in_forms));
         if (!wrong.empty()) return std::unexpected(wrong);
     }
+    if (request.ends_all && (action != Action::end || !request.title().empty()))
+        return std::unexpected("`all` ends all windows: write only --end --all");
+    if (request.until_back && (action != Action::begin || !request.nodes.names_nodes()))
+        return std::unexpected(
+            "`until-back` begins a window for nodes: name a node, a host or a zone");
+    if (request.until_back && request.length == 0ms) request.length = 1h;
     if (action == Action::accept_loss) {
-        if (!request.names_nodes() && request.alert.empty() && request.length == 0ms)
+        if (!request.nodes.names_nodes() && request.alert.empty() && request.length == 0ms)
             return request;
         return std::unexpected(
             "a loss is accepted for a whole cluster, and has no end: give only the cluster and a "
             "reason");
     }
-    if (request.title().empty())
+    if (request.title().empty() && !request.ends_all)
         return std::unexpected("name a node, a host, a zone, an alert or a cluster");
     if (action == Action::begin && request.length == 0ms)
         return std::unexpected("a window needs an end: give `for`, such as --for=30m");
@@ -129,7 +150,12 @@ net::Task<ChangedWindows> begin_window(WindowRequest request, Adviser& adviser, 
                                        net::Loop& loop) {
     auto found = co_await adviser.find_nodes(request.nodes);
     if (!found) co_return std::unexpected(std::move(found.error()));
-    if (request.names_nodes() && found->nodes.empty()) co_return alerting::Windows();
+    if (request.nodes.names_nodes() && found->nodes.empty()) co_return alerting::Windows();
+    if (request.until_back && found->cluster.empty())
+        co_return std::unexpected("These nodes are of several clusters. Add --cluster.name.");
+    if (request.until_back && found->restarted.empty())
+        co_return std::unexpected(
+            "The agent can't see when these nodes are back. Give only --for.");
     const WallTime now = floor<milliseconds>(loop.now().wall);  // as peers and the disk have it
     config::Maintenance window{.match = {},
                                .from = now,
@@ -138,6 +164,7 @@ net::Task<ChangedWindows> begin_window(WindowRequest request, Adviser& adviser, 
                                .reason = request.reason,
                                .title = request.title(),
                                .author = request.author};
+    if (request.until_back) window.awaited = std::move(found->restarted);
     if (!found->cluster.empty()) window.match["druid_cluster"] = found->cluster;
     if (!request.alert.empty()) window.match["alertname"] = request.alert;
     if (auto begun = agent.begin_window(window); !begun)
@@ -147,8 +174,9 @@ net::Task<ChangedWindows> begin_window(WindowRequest request, Adviser& adviser, 
 
 ChangedWindows end_windows(const WindowRequest& request, watch::Agent& agent,
                            const watch::Snapshot& snapshot) {
-    auto ended = agent.end_windows(request.title());
-    if (ended.empty()) return std::unexpected(why_none_has_ended(request.title(), snapshot));
+    auto ended = agent.end_windows(request.title(), request.author);
+    if (ended.empty() && !request.ends_all)
+        return std::unexpected(why_none_has_ended(request.title(), snapshot));
     return ended;
 }
 
@@ -156,20 +184,14 @@ ChangedWindows accept_loss(const WindowRequest& request, watch::Agent& agent,
                            const config::Config& config, WallTime now) {
     std::vector<std::string> names;
     for (const auto& cluster : config.clusters) names.push_back(cluster.name);
-    auto name = request.nodes.cluster;
-    if (name.empty() && names.size() == 1) name = names.front();
-    if (std::ranges::count(names, name) == 0)
-        return std::unexpected(fmt::format("{} This agent watches {}.",
-                                           name.empty()
-                                               ? "Name the cluster with --cluster.name."
-                                               : fmt::format("No cluster is called {}.", name),
-                                           analysis::enumerate_some(names)));
+    const auto name = choose_cluster(request.nodes.cluster, names);
+    if (!name) return std::unexpected(name.error());
     const WallTime at = floor<milliseconds>(now);
-    config::Maintenance acceptance{.match = {{"druid_cluster", name}},
+    config::Maintenance acceptance{.match = {{"druid_cluster", *name}},
                                    .from = at,
                                    .to = at,
                                    .reason = request.reason,
-                                   .title = "the loss in " + name,
+                                   .title = "the loss in " + *name,
                                    .author = request.author,
                                    .accepts_loss = true};
     agent.accept_loss(acceptance);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "alerting/maintenance.hpp"
+#include "config/values.hpp"
 #include "stopping/adviser.hpp"
 
 namespace druidwatch::watch {
@@ -19,13 +20,15 @@ struct WindowRequest {
     milliseconds length{0};
     std::string reason{};
     std::string author{};
+    bool until_back = false;
+    bool ends_all = false;
 
-    bool names_nodes() const {
-        return !nodes.nodes.empty() || !nodes.hosts.empty() || !nodes.zones.empty();
-    }
     /// "b1:8082, host h3". The same words give the same title, by which the window can be ended.
     std::string title() const;
 };
+
+/// Reads how long a window lasts: "90m", or "1 hour 30 min".
+config::Parsed<milliseconds> parse_length(std::string_view text);
 
 /// Reads the query of the API. The error says what to write instead.
 ///

@@ -150,7 +150,9 @@ void Agent::publish(bool changed) {
                                             .config = {settings_, &settings_->config},
                                             .other_certificates = loop_.certificates().of_others(),
                                             .is_overloaded = overload_.has_lasted(),
-                                            .command_windows = command_windows_.all()});
+                                            .command_windows = command_windows_.all(),
+                                            .rolls = rolls_.own(published_at_),
+                                            .told = told_});
     snapshot->clusters.reserve(clusters_.size());
     for (auto& cluster : clusters_) {
         // A pause must be recorded before the time that follows it, or a replay lets the holds run.
@@ -203,7 +205,8 @@ void Agent::distribute_alerts() {
         if (!is_behind) distribute_alerts(cluster);
         an_alert_waits = an_alert_waits || std::ranges::any_of(cluster.snapshot()->alerts, waits);
     }
-    peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
+    peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()) ||
+                       (told_ && listeners_.webhooks->waits_for_peers()));
 }
 
 /// Call it after `publish`, so that the incidents are as new as the alerts.
@@ -222,6 +225,14 @@ void Agent::take_peer_report(const std::string& peer, const PeerReport& report, 
     follow_clock();
     take_windows_of_peer(peer, report.maintenance);
     alerts_of_peers_.hear(peer, report.sends, asked.mono);
+    rolls_.hear(peer, report.rolls, asked.mono);
+    if (listeners_.webhooks) {
+        const auto names = report.clusters | std::views::keys;
+        listeners_.webhooks->hear(peer, {.sends_first = report.agent < info_.agent,
+                                         .clusters = {names.begin(), names.end()},
+                                         .told = report.told,
+                                         .asked = asked.mono});
+    }
     const bool have_windows_changed = note_maintenance(loop_.now().wall);
     if (note_sent_by_peers() || have_windows_changed) distribute_alerts();
     if (have_windows_changed) publish(true);
@@ -316,6 +327,7 @@ void Agent::note_overload(Instant now) {
 }
 
 void Agent::work_every_second() {
+    end_windows_of_returned_nodes();
     const auto now = loop_.now();
     note_overload(now);
     if (!loop_.start_waiting_work()) local_failure_ = {"it can't start a thread", now};
@@ -331,6 +343,10 @@ void Agent::work_every_second() {
     const bool news =
         own_alerts_.step(own_alert_inputs(), now) || have_windows_changed || forgotten > 0;
     note_sent_by_peers();
+    const bool shares_webhooks = listeners_.webhooks && !settings_->config.alerting.peers.empty();
+    told_ = shares_webhooks
+                ? std::make_shared<alerting::ToldByReceiver>(listeners_.webhooks->told())
+                : nullptr;
     distribute_alerts();
     publish(news);
     update_webhooks();

@@ -84,8 +84,9 @@ class Agent {
 
     /// See `CommandWindows::begin`, `end` and `accept_loss`.
     std::expected<void, std::string> begin_window(config::Maintenance window);
-    alerting::Windows end_windows(std::string_view name);
+    alerting::Windows end_windows(std::string_view name, const std::string& by);
     void accept_loss(const config::Maintenance& acceptance);
+    RollClaims& rolls() { return rolls_; }
 
     /// Uses other settings from now on. What is known of a cluster stays, and so do its alerts, and
     /// the probes whose own settings are the same. If a
@@ -126,6 +127,7 @@ class Agent {
     void remember_past_when_due();
     void pass_windows_to_clusters();
     void take_changed_windows();
+    void end_windows_of_returned_nodes();
     void remember_windows() const;
     void take_windows_of_peer(const std::string& peer, const alerting::Windows& windows);
     void record_acceptance(const config::Maintenance& acceptance) const;
@@ -155,6 +157,9 @@ class Agent {
     alerting::CommandWindows command_windows_{started_};
     alerting::Windows open_windows_;
     std::map<std::string, alerting::Windows> windows_of_peers_;
+    std::map<std::string, Monotonic> nodes_back_since_;  ///< by the id of their open window
+    RollClaims rolls_;
+    std::shared_ptr<const alerting::ToldByReceiver> told_;
     alerting::SentByPeers alerts_of_peers_;
     alerting::PeerAlerts sent_by_peers_;
     std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster

@@ -1,3 +1,4 @@
+#include "analysis/returns.hpp"
 #include "config/maintenance.hpp"
 #include "watch/agent.hpp"
 
@@ -23,11 +24,40 @@ std::expected<void, std::string> Agent::begin_window(config::Maintenance window)
     return begun;
 }
 
-alerting::Windows Agent::end_windows(std::string_view name) {
+alerting::Windows Agent::end_windows(std::string_view name, const std::string& by) {
     follow_clock();
-    auto ended = command_windows_.end(name, loop_.now().wall);
+    auto ended = command_windows_.end(name, loop_.now().wall, by);
     if (!ended.empty()) take_changed_windows();
     return ended;
+}
+
+/// An alert may outlast the return of its node by some answers. It must not be sent for that.
+void Agent::end_windows_of_returned_nodes() {
+    constexpr milliseconds alerts_end_within = 1min;
+    follow_clock();
+    const auto now = loop_.now();
+    auto back_before = std::exchange(nodes_back_since_, {});
+    for (const auto& window : command_windows_.all()) {
+        if (window.awaited.empty() || !window.is_open(now.wall)) continue;
+        const auto cluster =
+            std::ranges::find(clusters_, config::cluster_of(window), &ClusterMonitor::name);
+        if (cluster == clusters_.end()) continue;
+        const auto seen = cluster->snapshot();
+        const analysis::Facts facts(seen->view, now.mono);
+        if (!still_awaited(facts, window.awaited, now + (window.from - now.wall)).empty()) continue;
+        const auto id = config::id_of(window);
+        const auto since = nodes_back_since_[id] =
+            back_before.try_emplace(id, now.mono).first->second;
+        const auto needs_window = [&](const alerting::Alert& alert) {
+            return is_present(alert) && !alert.happened_at && !alert.restart_awaited_until &&
+                   alerting::in_maintenance({window}, alert, now.wall);
+        };
+        const bool has_settled =
+            seen->in_maintenance.none() && std::ranges::none_of(seen->alerts, needs_window);
+        if (!has_settled && now.mono - since < alerts_end_within) continue;
+        command_windows_.end_by_return(id, now.wall);
+        take_changed_windows();
+    }
 }
 
 void Agent::accept_loss(const config::Maintenance& acceptance) {

@@ -61,8 +61,9 @@ std::vector<Change> changes_of_alerts(const std::vector<Alert>& before,
     const auto add = [&](const Alert& alert, AlertState was, AlertState is) {
         const auto message = message_of(was, is);
         if (message.empty()) return;
-        const auto& [cluster, tier, name, node] = alert.key;
-        changes.push_back({std::string(message), name_of(tier, name, node), alert.description});
+        const auto& key = alert.key;
+        changes.push_back({std::string(message), name_of(key.tier, key.name, subject_of(key)),
+                           alert.description});
     };
     for (const auto& alert : now) add(alert, state_in(before, alert), alert.state);
     for (const auto& alert : before) {

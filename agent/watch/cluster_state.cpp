@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "alerting/changes_before.hpp"
+#include "alerting/owners.hpp"
 #include "analysis/lost_hosts.hpp"
 #include "analysis/restarts.hpp"
 #include "base/masking.hpp"
@@ -20,6 +21,7 @@
 #include "watch/accepted_losses.hpp"
 #include "watch/follow_changes.hpp"
 #include "watch/health.hpp"
+#include "watch/planned_failovers.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -97,9 +99,12 @@ cluster::Effects ClusterState::take(const Certificates& certificates, Instant) {
 cluster::Effects ClusterState::take(const OtherWindows& others, Instant at) {
     windows_.resize(windows_of_file_);
     std::ranges::copy(others.windows, std::back_inserter(windows_));
+    std::vector<std::string> expected_back;
     for (const auto& window : others.windows) {
         if (window.accepts_loss) accept_loss(window.from, at);
+        std::ranges::copy(window.awaited, std::back_inserter(expected_back));
     }
+    view_.expected_back = std::move(expected_back);
     return {.changed = true};
 }
 
@@ -259,11 +264,15 @@ bool ClusterState::complete() const {
 ClusterSnapshot ClusterState::snapshot(Instant now) const {
     auto headroom = invariants::headroom({view_, now.mono});
     auto its_alerts = alerts();
-    for (auto& alert : its_alerts) alerting::apply_windows(windows_, alert, now.wall);
+    for (auto& alert : its_alerts) {
+        alerting::apply_windows(windows_, alert, now.wall);
+        alerting::add_owner(alert, view_);
+    }
     alerting::add_changes_before(its_alerts, view_);
     auto health = health_of(view_, evaluated_.rows(), headroom, its_alerts, now);
-    const auto in_maintenance = parts_in_maintenance(view_.name, health, its_alerts,
-                                                     alerting::open_windows(windows_, now.wall));
+    const auto open = alerting::open_windows(windows_, now.wall);
+    const auto in_maintenance = parts_in_maintenance(view_.name, health, its_alerts, open,
+                                                     planned_failovers(view_, open, now.mono));
     return {.view = view_,
             .evaluated = evaluated_,
             .headroom = std::move(headroom),

@@ -237,6 +237,10 @@ void EventDetector::note_windows(const Snapshot& snapshot, Events& events) {
             if (std::ranges::count(others, window) > 0) continue;
             history::WindowChange change{ended, window};
             if (ended) change.window.to = std::min(window.to, now);
+            const auto& own = snapshot.command_windows;
+            if (const auto same = std::ranges::find(own, id_of(window), config::id_of);
+                same != own.end())
+                change.window.ended_by = same->ended_by;
             events.push_back({.at = ended ? change.window.to : now,
                               .cluster = config::cluster_of(window),
                               .what = std::move(change)});

@@ -22,6 +22,7 @@ class ChangeFollower {
         : view_(view), facts_(facts), now_(now) {}
 
     void follow_processes();
+    void follow_workers(const cluster::DruidView& druid);
     void follow_data_sources(const cluster::DataState& data);
     void follow_supervisors(const cluster::IngestionState& ingestion);
 
@@ -33,6 +34,7 @@ class ChangeFollower {
     template <class Node>
     void follow(Tier tier, const Node& node);
     bool were_listed_before(Tier tier) const;
+    void follow_return(SeenProcess& process, const auto& node) const;
     void follow_state(SeenProcess& process, const std::string& node);
     void follow_announced_start(SeenProcess& process, const cluster::Process& node);
     void follow_version(SeenProcess& process, const std::string& node, std::string_view version);
@@ -91,6 +93,7 @@ void ChangeFollower::follow(Tier tier, const Node& node) {
             process.is_newcomer = were_listed_before(tier);
         follow_announced_start(process, node);
     }
+    follow_return(process, node);
     follow_state(process, node.node);
     if constexpr (std::derived_from<Node, cluster::Process>) {
         if (const auto* told = node.own_version.last_answer())
@@ -113,6 +116,26 @@ bool ChangeFollower::were_listed_before(Tier tier) const {
     };
     return view_.last_seen->first_listed < settled &&
            std::ranges::any_of(view_.last_seen->processes | std::views::values, is_older);
+}
+
+/// Call it before `follow_state`. The restart of a member or a database may be too short to change
+/// the state, and a host that reboots refuses no connection.
+void ChangeFollower::follow_return(SeenProcess& process, const auto& node) const {
+    if (facts_.status_of(process.tier, node.node).status != analysis::Status::answers) return;
+    bool is_new = process.state == State::not_seen ? process.is_newcomer
+                  : process.state == State::silent
+                      ? now_.mono - process.state_since.mono >= analysis::longest_pause
+                      : process.state == State::stopped;
+    const auto last_return = process.returned_at.value_or(view_.started.mono);
+    if constexpr (requires { node.ruok; }) {
+        is_new = is_new || !node.new_session.timeline().since_restart().contains(last_return);
+    } else if constexpr (requires { node.state; }) {
+        const auto* state = node.state.current(now_.mono);
+        const auto before = state ? std::exchange(process.identity, state->identity) : "";
+        is_new = is_new || !node.state.timeline().since_restart().contains(last_return) ||
+                 (!before.empty() && before != process.identity);
+    }
+    if (is_new) process.returned_at = now_.mono;
 }
 
 void ChangeFollower::follow_state(SeenProcess& process, const std::string& node) {
@@ -157,6 +180,7 @@ void ChangeFollower::follow_announced_start(SeenProcess& process, const cluster:
         const bool is_silent = process.state == State::silent;
         tell(process, node.node, Action::stopped, is_silent ? process.state_since.wall : now_.wall);
         tell(process, node.node, Action::started, now_.wall);
+        process.returned_at = now_.mono;
     }
     process.started = process.announced_start = started;
 }
@@ -203,6 +227,38 @@ void ChangeFollower::tell(const SeenProcess& process, const std::string& node, A
     Change change{.at = at, .action = action, .tier = process.tier, .subject = node};
     change.set_differences(std::move(differences));
     view_.changes.edit().add(std::move(change));
+}
+
+/// ZooKeeper tells at once that a worker has left. The Overlord's list is read more rarely, and
+/// that of a new leader begins empty.
+void ChangeFollower::follow_workers(const cluster::DruidView& druid) {
+    const auto* leader = druid.sole_leader(cluster::Role::overlord, now_.mono);
+    const auto* list =
+        leader ? leader->role(cluster::Role::overlord)->request.current(now_.mono) : nullptr;
+    if (list && !list->workers) list = nullptr;
+    auto workers = view_.last_seen->workers;
+    if (list) {
+        for (const auto& one : list->listed_workers) workers.try_emplace(one.node);
+    }
+    for (auto& [node, worker] : workers) {
+        auto is_there =
+            view_.zookeeper ? view_.zookeeper->announced(node, now_.mono) : std::nullopt;
+        if (!is_there && list)
+            is_there = std::ranges::binary_search(list->listed_workers, node, {},
+                                                  &cluster::ListedWorker::node);
+        if (is_there == false && !worker.away_since) worker.away_since = now_.mono;
+        if (is_there == true && std::exchange(worker.away_since, {}))
+            worker.returned_at = now_.mono;
+        const auto start = announced_starts_.find(node);
+        if (start == announced_starts_.end()) continue;
+        const auto before = std::exchange(worker.announced_start, start->second);
+        if (before && before != worker.announced_start) worker.returned_at = now_.mono;
+    }
+    std::erase_if(workers, [&](const auto& one) {
+        return now_.mono - one.second.away_since.value_or(now_.mono) >
+               cluster::SeenWorker::forgotten_after;
+    });
+    if (workers != view_.last_seen->workers) view_.last_seen.edit().workers = std::move(workers);
 }
 
 /// The Coordinator counts the data sources of the metadata store. A Broker would also lose one
@@ -268,6 +324,7 @@ void follow_changes(cluster::ClusterView& view, const analysis::Facts& facts, In
     ChangeFollower follower(view, facts, now);
     follower.follow_processes();
     if (!view.druid) return;
+    follower.follow_workers(*view.druid);
     follower.follow_data_sources(*view.druid->data);
     follower.follow_supervisors(*view.druid->ingestion);
 }

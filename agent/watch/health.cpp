@@ -518,21 +518,25 @@ history::PartSet parts_broken_by(const Alert& alert) {
 
 history::PartSet parts_in_maintenance(const std::string& cluster, const Health& health,
                                       const std::vector<Alert>& alerts,
-                                      const std::vector<config::Maintenance>& open_windows) {
+                                      const std::vector<config::Maintenance>& open_windows,
+                                      const std::set<Tier>& failovers) {
     if (open_windows.empty()) return {};
     history::PartSet covered;
     history::PartSet uncovered;
     for (const auto& alert : alerts) {
-        if (is_present(alert))
+        const bool may_be_failover =
+            alert.state == AlertState::pending && failovers.contains(alert.key.tier);
+        if (is_present(alert) && !may_be_failover)
             (alert.in_maintenance ? covered : uncovered) |= parts_broken_by(alert);
     }
     const auto has_window = [&](Tier tier) {
-        return std::ranges::any_of(open_windows, [&](const auto& window) {
-            return window.nodes.empty() &&
-                   alerting::has_labels(
-                       {{"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}},
-                       window.match);
-        });
+        return failovers.contains(tier) ||
+               std::ranges::any_of(open_windows, [&](const auto& window) {
+                   return window.nodes.empty() &&
+                          alerting::has_labels(
+                              {{"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}},
+                              window.match);
+               });
     };
     for (std::size_t i = 0; i < health.parts.size(); ++i) {
         const auto state = health.parts[i].state;

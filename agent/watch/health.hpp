@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,10 +51,11 @@ analysis::Gaps gaps_in_summary(const cluster::ClusterView& view, Monotonic now);
 history::PartSet parts_broken_by(const alerting::Alert& alert);
 
 /// The parts whose time counts as maintenance: they are not proved, and a window covers them. A
-/// fault outside of all windows is never maintenance.
+/// fault outside of all windows is never maintenance. `failovers`: see planned_failovers.hpp.
 history::PartSet parts_in_maintenance(const std::string& cluster, const Health& health,
                                       const std::vector<alerting::Alert>& alerts,
-                                      const std::vector<config::Maintenance>& open_windows);
+                                      const std::vector<config::Maintenance>& open_windows,
+                                      const std::set<Tier>& failovers = {});
 
 /// A watched part that is broken or unknown.
 struct UnprovedPart : Part {

@@ -14,11 +14,13 @@
 #include <boost/iterator/indirect_iterator.hpp>
 
 #include "alerting/delivery/receiver_status.hpp"
+#include "alerting/webhooks/told_by_peers.hpp"
 #include "history/status.hpp"
 #include "incidents/state_times.hpp"
 #include "invariants/evaluation.hpp"
 #include "invariants/headroom.hpp"
 #include "watch/health.hpp"
+#include "watch/roll_claims.hpp"
 
 namespace druidwatch::watch {
 
@@ -144,6 +146,9 @@ struct Snapshot {
     bool is_overloaded = false;  ///< checks have waited for CPU time for a while
     /// Those that commands have set at this agent, also if they have ended lately.
     std::vector<config::Maintenance> command_windows{};
+    std::vector<RollClaim> rolls{};
+    /// What its webhooks were told; nullptr without peers.
+    std::shared_ptr<const alerting::ToldByReceiver> told{};
 
     /// All alerts, worst first. Too slow for the loop during a large outage.
     std::vector<std::reference_wrapper<const alerting::Alert>> alerts() const;

@@ -151,7 +151,8 @@ std::vector<prometheus::ClientMetric::Label> Samples::labels_of(std::size_t seri
         if (!value.empty()) labels.push_back({std::string(names[i]), std::string(value)});
     }
     for (const auto& [name, value] : own_.of(cluster)) {
-        if (std::ranges::count(names, name) == 0) labels.push_back({name, value});
+        if (std::ranges::count(labels, name, &prometheus::ClientMetric::Label::name) == 0)
+            labels.push_back({name, value});
     }
     return labels;
 }

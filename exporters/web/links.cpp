@@ -38,7 +38,7 @@ std::string silence_url(std::string_view alertmanager, const alerting::Alert& al
 }
 
 std::string runbook_url(std::string_view base, const alerting::Alert& alert) {
-    if (base.empty()) return {};
+    if (base.empty() || !alert.runbook_of_owner.empty()) return alert.runbook_of_owner;
     return fmt::format("{}/{}{}", without_trailing_slashes(base),
                        invariants::runbook_of({alert.key.tier, alert.key.name}),
                        alerting::runbook_query(alert.key));

@@ -1,10 +1,12 @@
 #include "exporters/web/window_routes.hpp"
 
 #include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
 
 #include "config/maintenance.hpp"
 #include "exporters/on_agent_loop.hpp"
 #include "exporters/web/api/json_parts.hpp"
+#include "watch/agent.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -38,18 +40,33 @@ std::string refusal_of(const Request& request, const config::Alerting& alerting)
     return request.has_custom_header ? "" : "add the header `X-Requested-With: druidwatch`";
 }
 
-Response change_window(const Request& request, const Context& context, Action action) {
+/// Lets `WindowRequests` answer, if the client may ask. `more` follows the request in that call.
+template <class Asked>
+Response pass_on(const Request& request, const Context& context,
+                 std::expected<Asked, std::string> asked, auto... more) {
     if (!context.windows || !context.snapshot || !context.snapshot->config)
         return error_response(503, "nothing has been watched yet");
     if (const auto why = refusal_of(request, context.snapshot->config->alerting); !why.empty())
         return error_response(403, why);
-    auto asked = stopping::parse_window_request(request.query(), action);
     if (!asked) return error_response(400, asked.error());
     if (!request.is_from_administrator) asked->author = request.user;
     if (asked->author.empty()) asked->author = "the administrator";
-    return {.later = [windows = context.windows, asked, action, has_left = request.has_left] {
-        return windows->answer(*asked, action, has_left);
+    return {.later = [windows = context.windows, asked, more..., has_left = request.has_left] {
+        return windows->answer(*asked, more..., has_left);
     }};
+}
+
+Response change_window(const Request& request, const Context& context, Action action) {
+    return pass_on(request, context, stopping::parse_window_request(request.query(), action),
+                   action);
+}
+
+boost::asio::awaitable<Response> respond_on_loop(net::Loop& loop,
+                                                 std::function<net::Task<Response>()> work,
+                                                 std::function<bool()> has_left) {
+    auto response = co_await on_agent_loop<Response>(loop, work, has_left);
+    co_return response ? *std::move(response)
+                       : error_response(503, "the agent could not finish the answer");
 }
 
 }  // namespace
@@ -57,10 +74,21 @@ Response change_window(const Request& request, const Context& context, Action ac
 boost::asio::awaitable<Response> WindowRequests::answer(stopping::WindowRequest request,
                                                         Action action,
                                                         std::function<bool()> has_left) {
-    const auto work = std::bind_front(&WindowRequests::change, this, request, action);
-    auto response = co_await on_agent_loop<Response>(loop_, work, has_left);
-    co_return response ? *std::move(response)
-                       : error_response(503, "the agent could not finish the answer");
+    return respond_on_loop(
+        loop_, std::bind_front(&WindowRequests::change, this, std::move(request), action),
+        std::move(has_left));
+}
+
+boost::asio::awaitable<Response> WindowRequests::answer(stopping::RollRequest request,
+                                                        std::function<bool()> has_left) {
+    return respond_on_loop(loop_, std::bind_front(&WindowRequests::claim, this, std::move(request)),
+                           std::move(has_left));
+}
+
+net::Task<Response> WindowRequests::claim(stopping::RollRequest request) {
+    const auto state = answer_roll(request, agent_.rolls(), *board_.latest(), loop_.now());
+    co_return state ? json_response(serialize(boost::json::value_from(*state)))
+                    : error_response(400, state.error());
 }
 
 net::Task<Response> WindowRequests::change(stopping::WindowRequest request, Action action) {
@@ -114,6 +142,10 @@ Response end_window(const Request& request, const Context& context, std::string_
 
 Response accept_loss(const Request& request, const Context& context, std::string_view) {
     return change_window(request, context, Action::accept_loss);
+}
+
+Response claim_cluster(const Request& request, const Context& context, std::string_view) {
+    return pass_on(request, context, stopping::parse_roll_request(request.query()));
 }
 
 }  // namespace druidwatch::exporters

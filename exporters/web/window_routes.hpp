@@ -2,12 +2,14 @@
 
 #include "exporters/routes.hpp"
 #include "history/history_writer.hpp"
+#include "stopping/roll_state.hpp"
 #include "stopping/window_request.hpp"
 
 namespace druidwatch::exporters {
 
-/// Passes the requests about maintenance windows and accepted losses to the agent's loop. It
-/// answers when the change is on the disk, so that no crash undoes what it has confirmed.
+/// Passes the requests about maintenance windows, accepted losses and rolling restarts to the
+/// agent's loop. It answers when the change is on the disk, so that no crash undoes what it has
+/// confirmed.
 class WindowRequests {
   public:
     /// `adviser` and `agent` are used only on the loop.
@@ -20,7 +22,11 @@ class WindowRequests {
                                             stopping::WindowRequest::Action action,
                                             std::function<bool()> has_left);
 
+    boost::asio::awaitable<Response> answer(stopping::RollRequest request,
+                                            std::function<bool()> has_left);
+
   private:
+    net::Task<Response> claim(stopping::RollRequest request);
     net::Task<Response> change(stopping::WindowRequest request,
                                stopping::WindowRequest::Action action);
     net::Task<std::string> await_disk();
@@ -36,5 +42,6 @@ Response list_windows(const Request& request, const Context& context, std::strin
 Response begin_window(const Request& request, const Context& context, std::string_view);
 Response end_window(const Request& request, const Context& context, std::string_view);
 Response accept_loss(const Request& request, const Context& context, std::string_view);
+Response claim_cluster(const Request& request, const Context& context, std::string_view);
 
 }  // namespace druidwatch::exporters

@@ -66,7 +66,9 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
         annotations.emplace("lasted", human(std::max(alert.over->since, alert.violated_since) -
                                             alert.violated_since));
     }
-    if (!links.runbooks.empty()) {
+    if (!alert.runbook_of_owner.empty()) {
+        annotations.emplace("runbook_url", alert.runbook_of_owner);
+    } else if (!links.runbooks.empty()) {
         const auto runbook = invariants::runbook_of({alert.key.tier, alert.key.name});
         const bool is_served_here = links.runbooks == links.external_url + "/runbooks";
         annotations.emplace("runbook_url", link_to_runbook(links.runbooks, runbook) +

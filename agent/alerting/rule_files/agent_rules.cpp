@@ -139,14 +139,14 @@ AlertingRule peer_silent() {
 
 }  // namespace
 
-std::string agent_rules(std::string_view runbooks, const config::OwnLabels& labels) {
+std::string agent_rules(std::string_view runbooks, const config::Config& config) {
     auto text = group_head("druid-ha-agents");
     for (const auto& alert :
          {watchdog(), no_agent(), agent_down(), agent_stalled(), cluster_lately_unwatched(),
           cluster_long_unwatched(), notifications_failing(), rounds_missed(),
           resources_exhausted_rule(), history_stopped(), configuration_stale(), peer_silent(),
           certificate_expiring_rule()}) {
-        text += text_of(alert, runbooks, labels);
+        text += text_of(alert, runbooks, config);
     }
     return text;
 }

@@ -32,6 +32,7 @@ void add_targets_of(const Invariant& cause, const config::Config& config,
                         .targets = {std::string(row.id.name)},
                         .equal = {"druid_cluster"}};
         if (invariants::on_the_same_node(row, cause)) next.equal.emplace_back("node");
+        if (of_the_same_data_source(row, cause)) next.equal.emplace_back("datasource");
         if (!all.empty() && continues(all.back(), cause.id, next)) {
             all.back().targets.push_back(std::move(next.targets.front()));
         } else {

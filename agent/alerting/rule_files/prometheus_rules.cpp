@@ -91,7 +91,8 @@ unless on ({0})
   max by ({0}) (
     {5}
   ) == 1)",
-        row.of_a_node ? "druid_cluster, node" : "druid_cluster",
+        fmt::format("druid_cluster{}{}", row.of_a_node ? ", node" : "",
+                    row.of_a_data_source ? ", datasource" : ""),
         last_values(verdict("violated"), 4), last_values(verdict("unknown"), 6),
         invariants::alert_name(row.id.name), row.id.tier, last_values(in_maintenance(row), 4),
         series("druid_ha_alert_kept", row, part, ""));
@@ -100,7 +101,9 @@ unless on ({0})
 /// "{{ $labels.druid_cluster }} has a ZooKeeper member down: {{ $labels.node }}."
 std::string description(const Invariant& row) {
     return fmt::format("{{{{ $labels.druid_cluster }}}} {}{}.", row.phrase,
-                       row.of_a_node ? ": {{ $labels.node }}" : "");
+                       row.of_a_node          ? ": {{ $labels.node }}"
+                       : row.of_a_data_source ? "{{ with $labels.datasource }}: {{ . }}{{ end }}"
+                                              : "");
 }
 
 std::string rules_of(const Invariant& row, const config::Config& config,
@@ -115,7 +118,7 @@ std::string rules_of(const Invariant& row, const config::Config& config,
                                 .summary = row.summary,
                                 .description = description(row),
                                 .runbook = invariants::runbook_of(row.id)};
-        text += text_of(rule, runbooks, config::OwnLabels(config));
+        text += text_of(rule, runbooks, config);
     }
     return text;
 }
@@ -132,7 +135,7 @@ std::string prometheus_rules(const config::Config& config, std::string_view runb
         }
         text += rules_of(row, config, runbooks);
     }
-    return text + agent_rules(runbooks, config::OwnLabels(config)) + availability_rules();
+    return text + agent_rules(runbooks, config) + availability_rules();
 }
 
 }  // namespace druidwatch::alerting

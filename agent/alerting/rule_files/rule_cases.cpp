@@ -23,7 +23,8 @@ std::optional<Labels> matched_by(const Override& over, const Invariant& row) {
         const auto known = same_for_all.find(label);
         if (known != same_for_all.end()) {
             if (known->second != value) return {};
-        } else if (label == "druid_cluster" || (label == "node" && row.of_a_node)) {
+        } else if (label == "druid_cluster" || (label == "node" && row.of_a_node) ||
+                   (label == "datasource" && row.of_a_data_source)) {
             open.emplace(label, value);
         } else {
             return {};

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "alerting/delivery/alertmanager_payload.hpp"
+#include "alerting/rule_files/owner_templates.hpp"
 #include "config/values.hpp"
 #include "invariants/catalog.hpp"
 
@@ -28,29 +29,6 @@ constexpr std::string_view runbooks_of_an_agent =
 std::string duration_line(std::string_view key, milliseconds duration) {
     if (duration == milliseconds{0}) return {};
     return fmt::format("        {}: {}\n", key, config::print_duration(duration));
-}
-
-/// One rule is for all clusters, so a template chooses the value. Prometheus drops an empty label.
-///
-///     team: '{{ if eq $labels.druid_cluster "eu" }}data{{ else }}platform{{ end }}'
-std::string lines_of_labels(const config::OwnLabels& labels) {
-    auto values = labels.of({});
-    std::map<std::string, std::string> cases;
-    for (const auto& [cluster, its] : labels.by_cluster()) {
-        for (const auto& [name, value] : its) {
-            if (value != values[name])
-                cases[name] += fmt::format("if eq $labels.druid_cluster {} }}}}{}{{{{ else ",
-                                           promql_quoted(cluster), value);
-        }
-    }
-    std::string lines;
-    for (const auto& [name, value] : values) {
-        lines += fmt::format(
-            "          {}: {}\n", name,
-            yaml_quoted(cases.contains(name) ? "{{ " + cases[name] + "}}" + value + "{{ end }}"
-                                             : value));
-    }
-    return lines;
 }
 
 }  // namespace
@@ -86,21 +64,26 @@ std::string group_head(std::string_view name, milliseconds interval) {
 }
 
 std::string text_of(const AlertingRule& rule, std::string_view runbooks,
-                    const config::OwnLabels& labels) {
+                    const config::Config& config) {
+    const auto* row = invariants::find({rule.tier, rule.alert});
     auto text = fmt::format("      - alert: {}\n        expr: |-\n{}\n",
                             invariants::alert_name(rule.alert), indented(rule.expr, "          "));
     text += duration_line("for", rule.hold);
     text += fmt::format("        labels:\n          severity: {}\n          tier: {}\n",
                         rule.severity, rule.tier);
-    text += lines_of_labels(labels);
+    for (const auto& [name, value] : label_templates(config, row))
+        text += fmt::format("          {}: {}\n", name, yaml_quoted(value));
+    const auto own_or = [&](std::string config::NamedQuery::* own, std::string_view usual) {
+        return yaml_quoted(row ? query_template(config, *row, own, usual) : usual);
+    };
     text += fmt::format(
         "        annotations:\n"
         "          summary: {}\n"
         "          description: {}\n"
         "          runbook_url: {}\n",
-        yaml_quoted(rule.summary), yaml_quoted(rule.description),
-        yaml_quoted(
-            link_to_runbook(runbooks.empty() ? runbooks_of_an_agent : runbooks, rule.runbook)));
+        own_or(&config::NamedQuery::summary, rule.summary), yaml_quoted(rule.description),
+        own_or(&config::NamedQuery::runbook_url,
+               link_to_runbook(runbooks.empty() ? runbooks_of_an_agent : runbooks, rule.runbook)));
     return text;
 }
 

@@ -5,7 +5,7 @@
 
 #include "base/tier.hpp"
 #include "base/time.hpp"
-#include "config/own_labels.hpp"
+#include "config/config.hpp"
 
 // Writes the parts of a rule file for Prometheus. People read it, too, so it is text with comments.
 
@@ -39,7 +39,7 @@ std::string group_head(std::string_view name, milliseconds interval = millisecon
 /// agent that Prometheus scrapes, because every agent serves the runbooks. While Prometheus can
 /// scrape none, it leads to Prometheus itself.
 std::string text_of(const AlertingRule& rule, std::string_view runbooks,
-                    const config::OwnLabels& labels);
+                    const config::Config& config);
 std::string text_of(const RecordingRule& rule);
 
 }  // namespace druidwatch::alerting

@@ -40,10 +40,14 @@ class Causes {
         return row && std::ranges::any_of(row->because_of, [&](invariants::InvariantId id) {
                    const bool needs_same_node =
                        invariants::on_the_same_node(*row, *invariants::find(id));
+                   const bool needs_same_data_source =
+                       of_the_same_data_source(*row, *invariants::find(id));
                    return std::ranges::any_of(by_row_[id], [&](const Alert* cause) {
                        return state_as_cause(*cause, alert, is_new_(*cause)) == state &&
                               cause->severity <= alert.severity &&
-                              (!needs_same_node || cause->key.node == alert.key.node);
+                              (!needs_same_node || cause->key.node == alert.key.node) &&
+                              (!needs_same_data_source ||
+                               cause->key.data_source == alert.key.data_source);
                    });
                });
     }

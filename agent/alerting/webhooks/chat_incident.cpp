@@ -13,7 +13,8 @@ using invariants::Severity;
 /// The Coordinator and the Overlord of a master fail together, and have one runbook.
 std::string topic_of(const Alert& alert) {
     return fmt::format("{} {} {}", name_of(alert.severity),
-                       invariants::runbook_of({alert.key.tier, alert.key.name}), alert.key.node);
+                       invariants::runbook_of({alert.key.tier, alert.key.name}),
+                       subject_of(alert.key));
 }
 
 bool needs_repair(const Alert& alert) { return !alert.over || alert.over->may_return; }

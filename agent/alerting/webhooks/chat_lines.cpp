@@ -22,12 +22,16 @@ std::string harmless(std::string_view text, std::size_t most_bytes = 900) {
     return text.size() > most_bytes ? result + "…" : result;
 }
 
+/// A named query may have a summary of its own.
+std::string summary_of(const Alert& alert) { return harmless(alert.summary, 300); }
+
 std::string title_of(const NotifiedAlert& alert, const Notification& message) {
     const auto* end = message.is_during_incident ? "ENDED" : "RESOLVED";
     if (alert.is_withdrawn) end = "CLOSED";
     const auto* open = alert.is_reminder ? "REMINDER" : "FIRING";
     return fmt::format("[{}] {}: {}", alert.state == AlertState::firing ? open : end,
-                       alert.key.cluster.empty() ? "druidwatch" : alert.key.cluster, alert.summary);
+                       alert.key.cluster.empty() ? "druidwatch" : alert.key.cluster,
+                       summary_of(alert));
 }
 
 std::string identity_of(const Alert& alert) {
@@ -38,9 +42,10 @@ std::string identity_of(const Alert& alert) {
 std::string why_withdrawn(const Alert& alert) {
     if (alert.basis == Basis::accepted)
         return "What was lost is not back. What is left counts as normal from now on.";
-    return fmt::format("{}. The fault may still be there.", alert.basis == Basis::removed
-                                                                ? "The node is not watched any more"
-                                                                : "The configuration has changed");
+    const auto* why = alert.basis != Basis::removed   ? "The configuration has changed"
+                      : alert.key.data_source.empty() ? "The node is not watched any more"
+                                                      : "The data source is not watched any more";
+    return fmt::format("{}. The fault may still be there.", why);
 }
 
 void add_all_clear(const Alert& alert, std::vector<ChatLine>& lines) {
@@ -61,7 +66,7 @@ void add_changes(const Alert& alert, std::vector<ChatLine>& lines) {
 
 void add_lines(const NotifiedAlert& alert, const Notification& message, const AgentLinks& links,
                std::vector<ChatLine>& lines) {
-    lines.push_back({.bold = title_of(alert, message), .quoted = harmless(alert.key.node)});
+    lines.push_back({.bold = title_of(alert, message), .quoted = harmless(subject_of(alert.key))});
     if (alert.state == AlertState::resolved) {
         lines.push_back({.plain = identity_of(alert)});
         if (alert.is_withdrawn) lines.back().plain += ". " + why_withdrawn(alert);
@@ -127,17 +132,17 @@ void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLin
         return lines.push_back(
             {.plain = fmt::format("Requests have worked since {}. The all-clear follows if that "
                                   "lasts. The fault was: {}",
-                                  human(*fault.series->recovering_since), fault.summary)});
+                                  human(*fault.series->recovering_since), summary_of(fault))});
     }
     const auto faults = by_runbook(news.faults);
     const bool awaits_proof = news.is_update && (faults.empty() || faults.front().over);
     const auto* word = news.is_update ? "UPDATE" : "FIRING";
     lines.push_back({.bold = fmt::format(
                          "[{}] {}: {}", alert.is_reminder ? "REMINDER" : word, alert.key.cluster,
-                         awaits_proof ? "The incident is not over yet." : alert.summary)});
+                         awaits_proof ? "The incident is not over yet." : summary_of(alert))});
     add_current_impact(news.incident, lines);
     if (faults.empty() || awaits_proof)
-        return lines.push_back({.plain = "This fault has ended: " + alert.summary});
+        return lines.push_back({.plain = "This fault has ended: " + summary_of(alert)});
     add_nodes(faults.front().nodes, lines);
     if (!is_brief) {
         lines.push_back({.quoted = harmless(alert.description, 500)});
@@ -145,7 +150,7 @@ void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLin
     }
     add_first_step(alert, links, lines);
     for (const auto& other : faults | std::views::drop(1) | std::views::take(3)) {
-        lines.push_back({.plain = "Also: " + other.summary});
+        lines.push_back({.plain = "Also: " + summary_of(other)});
         if (is_brief) continue;
         add_nodes(other.nodes, lines);
         add_first_step(other, links, lines);
@@ -164,7 +169,7 @@ void add_each_fault(std::vector<incidents::FaultCourse> faults, std::vector<Chat
 
 void add_end_of_incident(const NotifiedAlert& alert, std::vector<ChatLine>& lines) {
     const auto& incident = alert.news->incident;
-    const auto cause = incident.cause ? incident.title() : alert.summary;
+    const auto cause = incident.cause ? incident.title() : summary_of(alert);
     if (!incident.is_end_proved || alert.is_withdrawn) {
         lines.push_back({.bold = fmt::format("[CLOSED] {}: {}", alert.key.cluster, cause)});
         lines.push_back(
@@ -201,7 +206,8 @@ void add_incident(const NotifiedAlert& alert, bool is_brief, const AgentLinks& l
         add_end_of_incident(alert, lines);
     }
     if (!news.warnings.empty() && !is_brief)
-        lines.push_back({.plain = fmt::format("Open warnings: {}", fmt::join(news.warnings, " "))});
+        lines.push_back(
+            {.plain = harmless(fmt::format("Open warnings: {}", fmt::join(news.warnings, " ")))});
     const auto& incident = news.incident;
     if (incident.cluster.empty()) return;
     lines.push_back(
@@ -224,8 +230,9 @@ std::vector<ChatLine> chat_lines(const Notification& message, const AgentLinks& 
             continue;
         }
         const auto kind = title_of(alert, message) + identity_of(alert);
-        if (std::exchange(last_kind, kind) == kind && !alert.key.node.empty()) {
-            lines.push_back({.plain = "The same alert for", .quoted = harmless(alert.key.node)});
+        if (std::exchange(last_kind, kind) == kind && !subject_of(alert.key).empty()) {
+            lines.push_back(
+                {.plain = "The same alert for", .quoted = harmless(subject_of(alert.key))});
             continue;
         }
         if (!lines.empty()) lines.emplace_back();

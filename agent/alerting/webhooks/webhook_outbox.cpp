@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "alerting/maintenance.hpp"
+
 namespace druidwatch::alerting {
 
 namespace {
@@ -55,7 +57,18 @@ void WebhookOutbox::Entry::resolve(WallTime at, bool is_withdrawn) {
 
 bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> alerts,
                            const LabelSet& own_labels, Monotonic now,
-                           const incidents::Incident* incident) {
+                           const incidents::Incident* incident, const ToldByPeers& peers) {
+    std::vector<Alert> matching;
+    if (!settings_.match.empty()) {
+        std::ranges::copy_if(alerts, std::back_inserter(matching), [&](const Alert& alert) {
+            return has_labels(labels_of(alert, own_labels), settings_.match);
+        });
+        alerts = matching;
+        // Unless the receiver gets the whole cluster, the incident may be about other alerts.
+        auto of_cluster = own_labels;
+        of_cluster.emplace("druid_cluster", cluster);
+        if (!has_labels(of_cluster, settings_.match)) incident = nullptr;
+    }
     auto& state = clusters_[cluster];
     auto unsent = state.selector.select(alerts, settings_.least, now, state.owes_all_clear);
     std::map<AlertKey, const Alert*> current;
@@ -95,7 +108,68 @@ bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> al
     }
     if (settings_.tells_incidents) join_ends_of_warnings(state, now);
     plan_reminders(state, now);
-    return forget_finished(state) || has_forgotten;
+    const bool has_learned = follow_peers(state, peers, now);
+    return forget_finished(state) || has_forgotten || has_learned;
+}
+
+/// A message of a peer counts only if this agent has the same to say. Otherwise two agents that see
+/// the end of a fault at different times would correct each other. Returns true if any has counted.
+bool WebhookOutbox::follow_peers(Cluster& cluster, const ToldByPeers& peers, Monotonic now) {
+    bool has_learned = false;
+    for (auto& [labels, entry] : cluster.entries) {
+        auto& last = cluster.last_messages[labels];
+        last.needed_at = now;
+        const auto* told = peers.last_about(labels);
+        entry.next_number = std::max(last.number, told ? told->number : 0) + 1;
+        if (told && told->state == entry.alert.state && !entry.is_being_sent) {
+            if (told->number > last.number) {
+                last.number = told->number;
+                if (entry.at_receiver != told->state) entry.told = told->topics;
+                entry.at_receiver = told->state;
+                entry.told_at = now;
+                entry.alert.is_reminder = false;
+                has_learned = true;
+            }
+            if (told->number == last.number && entry.needs_update() &&
+                told->topics.covers(entry.alert.news->topics))
+                entry.told = told->topics;
+        }
+        if (!entry.differs() || entry.is_held || !entry.due_since) entry.due_since = now;
+        entry.waits_for_peers_until = {};
+        if (peers.senders_before > 0 && entry.differs())
+            entry.waits_for_peers_until =
+                *entry.due_since +
+                peers.senders_before * (is_urgent(entry.alert) ? page_waits : other_message_waits);
+    }
+    std::erase_if(cluster.last_messages, [&](const auto& one) {
+        return now - one.second.needed_at > LastMessage::kept_for;
+    });
+    return has_learned;
+}
+
+bool WebhookOutbox::waits_for_peers(Monotonic now) const {
+    for (const auto& [name, cluster] : clusters_) {
+        for (const auto& [labels, entry] : cluster.entries) {
+            if (now < entry.waits_for_peers_until) return true;
+        }
+    }
+    return false;
+}
+
+ToldByAlert WebhookOutbox::told() const {
+    ToldByAlert all;
+    for (const auto& [name, cluster] : clusters_) {
+        for (const auto& [labels, last] : cluster.last_messages) {
+            if (last.number == 0) continue;
+            const auto entry = cluster.entries.find(labels);
+            if (entry == cluster.entries.end()) {
+                all[labels] = {last.number};
+            } else if (const auto state = entry->second.at_receiver) {
+                all[labels] = {last.number, *state, entry->second.told};
+            }
+        }
+    }
+    return all;
 }
 
 void WebhookOutbox::plan_reminders(Cluster& cluster, Monotonic now) const {
@@ -187,7 +261,8 @@ std::optional<Monotonic> WebhookOutbox::due_at(const Entry& entry) const {
     if (entry.is_held && entry.alert.state == AlertState::resolved) return {};
     if (has_ordinary_request_ && !is_urgent(entry.alert)) return {};
     const auto spacing = std::max(settings_.spacing, has_open_requests() ? careful_spacing : 0ms);
-    return std::max({entry.attempts.not_before, paused_until_, last_request_ + spacing});
+    return std::max({entry.attempts.not_before, entry.waits_for_peers_until, paused_until_,
+                     last_request_ + spacing});
 }
 
 std::optional<Monotonic> WebhookOutbox::next_due() const {
@@ -282,6 +357,7 @@ void WebhookOutbox::report(const Notification& sent, const SendResult& result, M
             if (alert.news) entry.told = alert.news->topics;
             entry.told_at = now;
             entry.alert.is_reminder = false;
+            cluster.last_messages[alert.labels] = {entry.next_number++, now};
             attempts = {.most_alerts = attempts.most_alerts};
         } else if (outcome == content_refused && attempts.most_alerts > 0) {
             attempts.most_alerts = sent.news.size() / (sent.still_firing.empty() ? 2 : 1);
@@ -334,6 +410,7 @@ void WebhookOutbox::restore(const OpenAlert& open) {
     entry.alert = open.alert;
     entry.alert.state = AlertState::firing;  // until `update` or `keep_only` says otherwise
     entry.at_receiver = open.is_confirmed ? std::optional(AlertState::firing) : std::nullopt;
+    if (open.is_confirmed) cluster.last_messages[open.alert.labels].number = 1;
     if (!open.alert.news) return;
     entry.told = open.alert.news->topics;
     cluster.incident.restore(entry.alert);

@@ -7,6 +7,7 @@
 #include "alerting/webhooks/alert_selector.hpp"
 #include "alerting/webhooks/chat_incident.hpp"
 #include "alerting/webhooks/notification.hpp"
+#include "alerting/webhooks/told_by_peers.hpp"
 
 namespace druidwatch::alerting {
 
@@ -35,6 +36,10 @@ class WebhookOutbox {
     static constexpr milliseconds longest_retry = 30s;
     /// The least time between two requests while the receiver is slow or fails.
     static constexpr milliseconds careful_spacing = 1s;
+    /// How long a message waits for each peer that sends first. Agents see the end of a fault at
+    /// times that differ more than those of its beginning.
+    static constexpr milliseconds page_waits = 20s;
+    static constexpr milliseconds other_message_waits = 1min;
 
     struct Settings {
         invariants::Severity least = invariants::Severity::warning;
@@ -44,6 +49,7 @@ class WebhookOutbox {
         std::function<bool(const Notification&)> fits;  ///< the service's size limit
         bool tells_incidents = false;                   ///< instead of their single alerts
         milliseconds reminds_after{0};                  ///< of a critical fault; 0: never
+        LabelSet match{};                               ///< the labels that an alert must have
     };
 
     /// An alert that may be open at the receiver.
@@ -57,10 +63,10 @@ class WebhookOutbox {
     void forget_failures();
 
     /// Takes the current alerts of one cluster, and the operator's labels for them. Call it every
-    /// second. Returns true if it has forgotten an alert. `incident` is the open or the last one.
+    /// second. Returns true if `open_alerts` has changed. `incident` is the open or the last one.
     bool update(const std::string& cluster, std::span<const Alert> alerts,
                 const LabelSet& own_labels, Monotonic now,
-                const incidents::Incident* incident = nullptr);
+                const incidents::Incident* incident = nullptr, const ToldByPeers& peers = {});
     /// Resolves the alerts of all other clusters. At a webhook, an alert never expires.
     void keep_only(const std::set<std::string>& clusters);
 
@@ -74,6 +80,10 @@ class WebhookOutbox {
     std::size_t waiting() const;
     bool has_failed_alerts() const;
     bool has_open_requests() const { return open_requests_ > 0; }
+    /// Whether a message waits for a peer.
+    bool waits_for_peers(Monotonic now) const;
+    /// For the peers.
+    ToldByAlert told() const;
 
     /// What `restore` needs after a restart. Store it after `take` and `report`, and if `update`
     /// returns true.
@@ -100,7 +110,10 @@ class WebhookOutbox {
         Topics told{};         ///< of an incident
         bool is_held = false;  ///< its end waits for a broken part, or for related warnings
         Monotonic fired_until{};
-        std::optional<Monotonic> told_at{};  ///< after a restart: the first update
+        std::optional<Monotonic> told_at{};    ///< after a restart: the first update
+        std::optional<Monotonic> due_since{};  ///< without the time in which its end was held
+        Monotonic waits_for_peers_until{};
+        std::int64_t next_number = 1;  ///< see `Told::number`
 
         bool needs_update() const {
             return alert.news && alert.state == AlertState::firing &&
@@ -113,9 +126,18 @@ class WebhookOutbox {
         void resolve(WallTime at, bool is_withdrawn);
     };
 
+    /// The last message about an alert. It outlasts the alert, for a peer that sees its end later.
+    struct LastMessage {
+        static constexpr milliseconds kept_for = 1h;
+
+        std::int64_t number = 0;
+        Monotonic needed_at{};
+    };
+
     struct Cluster {
         AlertSelector selector;
         std::map<LabelSet, Entry> entries;
+        std::map<LabelSet, LastMessage> last_messages;
         ChatIncident incident;
         bool is_broken = false;
         bool owes_all_clear = false;
@@ -123,6 +145,7 @@ class WebhookOutbox {
 
     static bool update_incident(Cluster& cluster);
     static void join_ends_of_warnings(Cluster& cluster, Monotonic now);
+    static bool follow_peers(Cluster& cluster, const ToldByPeers& peers, Monotonic now);
     void plan_reminders(Cluster& cluster, Monotonic now) const;
     std::optional<Monotonic> due_at(const Entry& entry) const;
     std::vector<const Entry*> most_urgent(Monotonic now) const;

@@ -126,7 +126,8 @@ WebhookOutbox::Settings outbox_settings(const WebhookTarget& target, const Agent
             .spacing = spacing_of(format),
             .fits = fits,
             .tells_incidents = is_chat,
-            .reminds_after = is_chat ? target.settings.repeat_interval : 0ms};
+            .reminds_after = is_chat ? target.settings.repeat_interval : 0ms,
+            .match = target.settings.match};
 }
 
 net::HttpRequest webhook_request(const WebhookTarget& target, const Notification& message,

@@ -1,8 +1,12 @@
 #include "alerting/webhooks/webhook_target.hpp"
 
 #include <algorithm>
+#include <array>
+#include <span>
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <openssl/evp.h>
+#include <openssl/sha.h>
 
 #include "base/url.hpp"
 
@@ -42,6 +46,12 @@ const KnownChat* chat_at(std::string_view url) {
 }
 
 }  // namespace
+
+std::string WebhookTarget::id() const {
+    std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+    EVP_Digest(url.data(), url.size(), digest.data(), nullptr, EVP_sha256(), nullptr);
+    return fmt::format("{:02x}", fmt::join(std::span(digest).first(4), ""));
+}
 
 WebhookFormat WebhookTarget::format() const {
     const auto* chat = chat_at(url);

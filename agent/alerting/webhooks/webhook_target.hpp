@@ -15,6 +15,8 @@ struct WebhookTarget {
     std::string url;     ///< a secret
     std::shared_ptr<const net::HttpCredentials> credentials{};
 
+    /// The same at each agent that has this URL. It is too short to show the secret.
+    std::string id() const;
     /// The configured format; else that of the chat to which the URL leads; else Alertmanager's.
     config::WebhookFormat format() const;
     /// Says so if the URL leads to a chat that posts no message of this format.

@@ -8,6 +8,7 @@ struct Webhooks::Sender {
     explicit Sender(net::TimerWheel& wheel) : wakeup(wheel) {}
 
     WebhookTarget target;
+    std::string id;  ///< of the target
     WebhookOutbox outbox;
     ReceiverStatus status;
     net::Wakeup wakeup;
@@ -31,6 +32,7 @@ void Webhooks::set_targets(std::vector<WebhookTarget> targets, const config::Con
         sender->outbox.configure(outbox_settings(target, links_));
         sender->outbox.keep_only(clusters_);
         sender->status.url = target.name;
+        sender->id = target.id();
         sender->target = std::move(target);
     }
     for (const auto& [file, sender] : before) {
@@ -42,8 +44,9 @@ void Webhooks::set_targets(std::vector<WebhookTarget> targets, const config::Con
 void Webhooks::update(const std::string& cluster, std::span<const Alert> alerts,
                       const incidents::Incident* incident) {
     for (const auto& [file, sender] : senders_) {
-        if (sender->outbox.update(cluster, alerts, links_.labels.of(cluster), loop_.now().mono,
-                                  incident))
+        const auto now = loop_.now().mono;
+        if (sender->outbox.update(cluster, alerts, links_.labels.of(cluster), now, incident,
+                                  peers_.of(sender->id, cluster, now)))
             remember(*sender, cluster);
         sender->wakeup.wake();
     }
@@ -118,6 +121,18 @@ std::vector<ReceiverStatus> Webhooks::status() const {
     std::vector<ReceiverStatus> all;
     for (const auto& [file, sender] : senders_)
         all.emplace_back(sender->status).waiting = sender->outbox.waiting();
+    return all;
+}
+
+bool Webhooks::waits_for_peers() const {
+    return std::ranges::any_of(senders_, [&](const auto& one) {
+        return one.second->outbox.waits_for_peers(loop_.now().mono);
+    });
+}
+
+ToldByReceiver Webhooks::told() const {
+    ToldByReceiver all;
+    for (const auto& [file, sender] : senders_) all[sender->id].merge(sender->outbox.told());
     return all;
 }
 

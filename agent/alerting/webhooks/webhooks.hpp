@@ -28,6 +28,13 @@ class Webhooks {
                 const incidents::Incident* incident);
     std::vector<ReceiverStatus> status() const;
 
+    void hear(const std::string& peer, PeersOfWebhooks::Report report) {
+        peers_.hear(peer, std::move(report));
+    }
+    bool waits_for_peers() const;
+    /// For the peers.
+    ToldByReceiver told() const;
+
     /// Starts no more requests, and waits for the answers to the open ones. Without an answer, the
     /// next start would send the message again.
     net::Task<void> finish();
@@ -46,6 +53,7 @@ class Webhooks {
     Remember remember_;
     std::set<std::string> clusters_;            ///< "" stands for the agent itself
     std::map<std::string, SenderPtr> senders_;  ///< by `url_file`
+    PeersOfWebhooks peers_;
     bool is_finishing_ = false;
 };
 

@@ -4,12 +4,16 @@
 #include <iterator>
 
 #include <boost/asio/signal_set.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
+#include <pwd.h>
 #include <unistd.h>
 
 #include "cli/api_client/reading.hpp"
 #include "cli/files/http_config_file.hpp"
 #include "cli/terminal.hpp"
+#include "exporters/web/http/admin_socket.hpp"
 #include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli {
@@ -49,6 +53,13 @@ std::shared_ptr<const net::HttpCredentials> login_at_agent(const HttpConfigFile&
     login.username = user;
     login.password = password_of(user);
     return std::make_shared<const net::HttpCredentials>(std::move(login));
+}
+
+/// The person behind sudo, if there is one. A container may have no name for its user.
+std::string name_of_user() {
+    if (const auto* name = std::getenv("SUDO_USER")) return name;
+    const auto* user = getpwuid(geteuid());
+    return user ? user->pw_name : fmt::format("user {}", geteuid());
 }
 
 }  // namespace
@@ -110,16 +121,39 @@ net::Task<std::expected<AgentView, std::string>> AgentApi::view(std::optional<Wa
     co_return *std::move(read);
 }
 
+net::Task<std::expected<std::string, std::string>> ask_as_operator(const Options& options,
+                                                                   AgentApi& agent,
+                                                                   std::string method,
+                                                                   std::string path) {
+    constexpr milliseconds max_wait = 30s;
+    const bool changes = method == "POST";
+    const auto address = endpoint_of_url(options.url);
+    if (address && options.http_config_file.empty() && options.user.empty()) {
+        const auto author =
+            "&by=" + boost::urls::encode(name_of_user(), boost::urls::unreserved_chars);
+        if (const auto answer = exporters::ask_as_administrator(
+                *address, method, changes ? path + author : path, max_wait)) {
+            if (answer->status != 200) co_return std::unexpected(error_in(answer->body));
+            co_return answer->body;
+        }
+    }
+    auto request = changes ? agent.post(path, max_wait) : agent.get(path);
+    co_return co_await std::move(request);
+}
+
 void ask_agent(const Options& options,
-               const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work) {
+               const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work,
+               const std::function<void()>& on_signal) {
     const auto file = read_http_config_file(options.http_config_file);
     if (!file) return print_message(file.error());
     net::Loop loop;
     net::HttpClient http(loop);
     AgentApi agent(http, options.url, login_at_agent(*file, options.user));
     boost::asio::signal_set signals(loop.context(), SIGTERM, SIGINT);
-    signals.async_wait([&loop](const boost::system::error_code& error, int) {
-        if (!error) loop.stop();
+    // The terminal has closed. Under `nohup`, the signal stays ignored.
+    if (on_signal && std::signal(SIGHUP, SIG_IGN) != SIG_IGN) signals.add(SIGHUP);
+    signals.async_wait([&](const boost::system::error_code& error, int) {
+        if (!error) on_signal ? on_signal() : loop.stop();
     });
     loop.spawn(work(loop, agent));
     loop.run();

@@ -39,9 +39,18 @@ class AgentApi {
     std::shared_ptr<const net::HttpCredentials> credentials_;
 };
 
-/// Runs `work` on a loop of its own, until it stops the loop or an interrupt comes. If a file that
-/// the options name can't be read, prints the error and runs nothing.
+/// Sends a request that only an operator may send. On the agent's host it tries the administrator's
+/// socket first, which needs no login, and blocks the loop meanwhile.
+net::Task<std::expected<std::string, std::string>> ask_as_operator(const Options& options,
+                                                                   AgentApi& agent,
+                                                                   std::string method,
+                                                                   std::string path);
+
+/// Runs `work` on a loop of its own, until it stops the loop. A signal stops the loop, too, or else
+/// calls `on_signal`. If a file that the options name can't be read, prints the error and runs
+/// nothing.
 void ask_agent(const Options& options,
-               const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work);
+               const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work,
+               const std::function<void()>& on_signal = {});
 
 }  // namespace druidwatch::cli

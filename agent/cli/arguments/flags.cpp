@@ -19,8 +19,9 @@ constexpr auto serving = on(Command::run);
 constexpr auto asking = on(Command::status, Command::drill, Command::report);
 constexpr auto advising = on(Command::ok_to_stop);
 constexpr auto planning = on(Command::maintenance);
-constexpr auto of_agent =
-    asking | advising | planning | on(Command::replay, Command::record, Command::runbook);
+constexpr auto restarting = on(Command::roll);
+constexpr auto of_agent = asking | advising | planning | restarting |
+                          on(Command::replay, Command::record, Command::runbook);
 constexpr auto searching = watching | on(Command::audit, Command::discover);
 constexpr auto configured = watching | on(Command::audit, Command::rules);
 
@@ -90,6 +91,19 @@ constexpr std::array commands{
         "NODE is HOST:PORT as on the page, or the name of a pod. All nodes are judged together. It "
         "asks the clusters of the configuration, or the agent at --url. It is advice, not a lock. "
         "Exit status: 0 yes, 1 not now, 2 no, 3 unknown or a mistake.",
+        3},
+    NamedCommand{
+        "roll", Command::roll, "Restarts a cluster, step by step, with your own program.",
+        "[NODE...] [FLAGS] -- PROGRAM [ARGUMENT...]", "--url=http://watch1:19105 -- ./restart-node",
+        "For each step, it waits for a yes of `ok-to-stop`, begins a maintenance window, runs "
+        "PROGRAM, and waits "
+        "until the nodes do their work again. Each program gets the node as its last argument, and "
+        "the variables "
+        "DRUIDWATCH_NODE, DRUIDWATCH_KIND, DRUIDWATCH_HOST, DRUIDWATCH_POD and DRUIDWATCH_CLUSTER. "
+        "Run it on the "
+        "agent's host as root, or log in as one of alerting.maintenance_users. Exit status: 0 all "
+        "nodes are "
+        "restarted, 1 it has stopped, 2 the nodes that are left need you, 3 it has not begun.",
         3},
     NamedCommand{
         "maintenance", Command::maintenance,
@@ -178,15 +192,23 @@ constexpr std::array known_flags{
          on(Command::drill, Command::check) | advising},
     Flag{"cluster.name", "NAME", "Only this cluster. Default: all clusters.",
          searching | on(Command::report, Command::test_alert, Command::runbook) | advising |
-             planning},
+             planning | restarting},
     Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.",
-         advising | planning, true},
-    Flag{"zone", "NAME", "Every process in this zone.", advising | planning, true},
+         advising | planning | restarting, true},
+    Flag{"zone", "NAME", "Every process in this zone.", advising | planning | restarting, true},
     Flag{"alert", "NAME", "Only this alert, such as ReplicationLag.", planning},
-    Flag{"for", "DURATION", "How long the window lasts, from now on. At most 7d.", planning},
-    Flag{"reason", "TEXT", "What people see beside the window. At most 200 bytes.", planning},
+    Flag{"for", "DURATION", "How long the window lasts, from now on. At most 7d.",
+         planning | restarting},
+    Flag{"until-back", "",
+         "Ends the window when its nodes have been away and do their work again. Then --for is 1h "
+         "by default.",
+         planning},
+    Flag{"reason", "TEXT", "What people see beside the window. At most 200 characters.",
+         planning | restarting},
     Flag{"end", "",
          "Ends the window that the same words have begun. Its id works in the place of NODE.",
+         planning},
+    Flag{"all", "", "With --end: ends all windows that commands have begun at this agent.",
          planning},
     Flag{"accept-loss", "",
          "Says that the data and the nodes that are missing now are gone on purpose. With several "
@@ -195,12 +217,27 @@ constexpr std::array known_flags{
     Flag{"remove", "", "The nodes will not come back. The others must have room, and a spare.",
          advising},
     Flag{"wait", "DURATION", "Asks again until the answer is yes, for this time at most.",
-         advising},
+         advising | restarting},
     Flag{"accept", "RISK",
          "Accepts a risk: single-copy, single-node, failover, commit-wait, tasks, sticky-balancer "
          "or other-parts.",
-         advising, true},
-    Flag{"plan", "", "Prints a safe order for restarting all nodes.", advising},
+         advising | restarting, true},
+    Flag{"plan", "", "Prints a safe order for restarting all nodes, or the named ones.", advising},
+    Flag{"kind", "KIND",
+         "Only the nodes of this kind: historical, worker, broker, router, overlord, master, "
+         "zookeeper or metadata.",
+         restarting, true},
+    Flag{"by-host", "",
+         "Each step is a whole host. PROGRAM runs once for it, with the host as its last argument.",
+         restarting},
+    Flag{"disable-worker", "PROGRAM",
+         "Disables a worker before its restart. Without it, the run stops before a busy worker.",
+         restarting},
+    Flag{"enable-worker", "PROGRAM", "Enables the worker again.", restarting},
+    Flag{"switchover", "PROGRAM",
+         "Makes another database node the primary. Without it, the run stops before the primary.",
+         restarting},
+    Flag{"dry-run", "", "Prints the steps, and does nothing.", restarting},
     Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
          on(Command::test_alert)},
     Flag{"largest", "",
@@ -240,6 +277,10 @@ constexpr OwnHelp own_helps[] = {
      "The cluster whose labels the alert has. Default: the first."},
     {"cluster.name", on(Command::runbook),
      "Fills in the addresses of this cluster. Default: the cluster with the alert."},
+    {"cluster.name", restarting, "The cluster. Needed if the agent has several."},
+    {"for", restarting, "How long the nodes of one step may take to come back. Default 30m."},
+    {"wait", restarting, "How long one step may wait for its yes. Default 2h."},
+    {"accept", restarting, "Accepts a risk in each step: one of `ok-to-stop`, or election."},
     {"format", on(Command::report), "text, markdown or json. Default text."},
 };
 

@@ -14,6 +14,7 @@ enum class Command {
     status,
     audit,
     ok_to_stop,
+    roll,
     maintenance,
     discover,
     drill,

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "base/url.hpp"
+#include "config/maintenance.hpp"
 #include "config/values.hpp"
 #include "config/yaml/nearest.hpp"
 #include "incidents/incident.hpp"
@@ -409,6 +410,15 @@ std::string remedy_for(const std::string& word, Command command) {
     return "remove it";
 }
 
+/// Empty if the flag was not given. A flag without a value has the value "true".
+std::vector<std::string> values_of(const po::variables_map& flags, const std::string& name) {
+    const auto& value = flags[name].value();
+    if (const auto* text = boost::any_cast<std::string>(&value)) return {*text};
+    if (const auto* is_set = boost::any_cast<bool>(&value); is_set && *is_set) return {"true"};
+    const auto* list = boost::any_cast<std::vector<std::string>>(&value);
+    return list ? *list : std::vector<std::string>();
+}
+
 /// The nodes, and all flags with a value that `keys` names, as the query of the API.
 std::string query_of(const po::variables_map& flags, std::span<const std::string> nodes,
                      std::initializer_list<const char*> keys) {
@@ -419,12 +429,7 @@ std::string query_of(const po::variables_map& flags, std::span<const std::string
     };
     for (const auto& node : nodes) add("node", node);
     for (const auto* key : keys) {
-        const auto& value = flags[key].value();
-        if (const auto* text = boost::any_cast<std::string>(&value)) add(key, *text);
-        if (const auto* is_set = boost::any_cast<bool>(&value); is_set && *is_set) add(key, "true");
-        if (const auto* list = boost::any_cast<std::vector<std::string>>(&value)) {
-            for (const auto& item : *list) add(key, item);
-        }
+        for (const auto& value : values_of(flags, key)) add(key, value);
     }
     if (flags.contains("cluster.name")) add("cluster", given(flags, "cluster.name"));
     return query;
@@ -434,7 +439,8 @@ std::optional<std::string> read_window(const po::variables_map& flags,
                                        std::span<const std::string> nodes, Options& options) {
     using enum stopping::WindowRequest::Action;
     const bool ends = flags["end"].as<bool>();
-    const auto query = query_of(flags, nodes, {"host", "zone", "alert", "for", "reason"});
+    const auto query =
+        query_of(flags, nodes, {"host", "zone", "alert", "for", "reason", "until-back", "all"});
     const bool accepts = flags["accept-loss"].as<bool>();
     if (ends && accepts) return "give either --end or --accept-loss";
     if (query.empty() && !ends && !accepts) return {};
@@ -461,11 +467,52 @@ std::optional<std::string> read_stop(const po::variables_map& flags,
     return read_value(flags, "wait", config::parse_duration, options.wait);
 }
 
+/// All flags that were given, but those that select nodes.
+std::vector<std::string> lasting_flags(const po::variables_map& flags) {
+    std::vector<std::string> words;
+    for (const auto& flag : flags_of(Command::roll)) {
+        if (flag.name == "host" || flag.name == "zone" || flag.name == "kind") continue;
+        const auto name = std::string(flag.name);
+        for (const auto& value : values_of(flags, name))
+            words.push_back(flag.placeholder.empty() ? "--" + name
+                                                     : fmt::format("--{}={}", name, value));
+    }
+    return words;
+}
+
+std::optional<std::string> read_roll(const po::variables_map& flags,
+                                     std::span<const std::string> nodes, Options& options) {
+    auto& roll = options.roll;
+    roll.plan_query += '&' + query_of(flags, {}, {"host", "zone", "kind", "by-host", "accept"});
+    const auto request = stopping::parse_request(roll.plan_query);
+    if (!request) return request.error();
+    roll.cluster = request->cluster;
+    roll.by_host = request->by_host;
+    roll.accepted = request->accepted;
+    roll.nodes = {nodes.begin(), nodes.end()};
+    roll.disable_worker = values_of(flags, "disable-worker");
+    roll.enable_worker = values_of(flags, "enable-worker");
+    roll.switchover = values_of(flags, "switchover");
+    roll.is_dry_run = flags["dry-run"].as<bool>();
+    roll.lasting_flags = lasting_flags(flags);
+    if (roll.restart.empty() && !roll.is_dry_run)
+        return "write the program that restarts a node after --, as in `druidwatch roll -- "
+               "./restart-node`";
+    if (roll.disable_worker.empty() != roll.enable_worker.empty())
+        return "give both --disable-worker and --enable-worker";
+    if (!nodes.empty() && (!request->hosts.empty() || !request->zones.empty()))
+        return "give either nodes, or --host and --zone";
+    if (auto wrong = read_value(flags, "for", stopping::parse_length, roll.length)) return wrong;
+    if (auto wrong = read_value(flags, "reason", config::parse_reason, roll.reason)) return wrong;
+    return read_value(flags, "wait", config::parse_duration, roll.wait);
+}
+
 /// Reads the words after the command's name.
 std::optional<std::string> read_words(const po::variables_map& flags,
                                       std::span<const std::string> words, Command command,
                                       Options& options) {
     if (command == Command::ok_to_stop) return read_stop(flags, words, options);
+    if (command == Command::roll) return read_roll(flags, words, options);
     if (command == Command::maintenance) return read_window(flags, words, options);
     const bool is_empty = words.empty() || words.front().empty();
     if (command == Command::discover && is_empty) {
@@ -504,7 +551,11 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
         asked.emplace_back("--help");
         return parse_options(asked);
     }
-    auto parsed = parse(arguments);
+    // What follows `--` is the operator's program, with flags of its own.
+    const auto dashes = probable_command(arguments) == Command::roll
+                            ? std::ranges::find(arguments, "--")
+                            : arguments.end();
+    auto parsed = parse({arguments.begin(), dashes});
     if (!parsed) return Usage({std::move(parsed.error()), probable_command(arguments)});
     const auto& [flags, words, warnings] = *parsed;
     auto command = Command::run;
@@ -514,6 +565,7 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
         command = *found;
     }
     Options options{.command = command, .warnings = warnings};
+    if (dashes != arguments.end()) options.roll.restart = {std::next(dashes), arguments.end()};
     const bool helped = flags["help"].as<bool>();
     if (!helped) {
         const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));

@@ -8,6 +8,7 @@
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
 #include "cli/arguments/flags.hpp"
+#include "cli/roll/settings.hpp"
 #include "invariants/catalog.hpp"
 #include "os/log.hpp"
 
@@ -59,6 +60,7 @@ struct Options {
     std::string stop_query{};  ///< the question of `ok-to-stop`, as the API takes it
     /// The path and query of the API by which `maintenance` changes a window; empty: it lists them.
     std::string window_change{};
+    rolling::Settings roll{};
     std::string runbook = "README";  ///< the name of the runbook to print
     bool has_url = false;
     milliseconds wait{};

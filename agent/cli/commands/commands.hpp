@@ -56,6 +56,10 @@ int runbook(const Options& options);
 /// Says whether nodes may stop now. Exit status: 0 yes, 1 not now, 2 no, 3 unknown.
 int ok_to_stop(const Options& options);
 
+/// Restarts nodes with the operator's programs, which get `environment`. Exit status: see
+/// `rolling::Ending`.
+int roll(const Options& options, const std::vector<std::string>& environment);
+
 /// Begins, ends or lists maintenance windows at a running agent. Exit status: 0, or 1 with the
 /// reason.
 int maintenance(const Options& options);

@@ -1,12 +1,6 @@
 #include "config/maintenance.hpp"
 
-#include <cstdlib>
-
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
-#include <pwd.h>
-#include <unistd.h>
 
 #include "analysis/evidence_lines.hpp"
 #include "base/json_fields.hpp"
@@ -14,42 +8,17 @@
 #include "cli/api_client/reading.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/terminal.hpp"
-#include "exporters/web/http/admin_socket.hpp"
 
 namespace druidwatch::cli {
 namespace {
 
 using AgentAnswer = std::expected<std::string, std::string>;
 
-constexpr milliseconds window_awaited = 30s;
-const std::string windows_path = "/api/v1/maintenance";
-
-/// The person behind sudo, if there is one. A container may have no name for its user.
-std::string name_of_user() {
-    if (const auto* name = std::getenv("SUDO_USER")) return name;
-    const auto* user = getpwuid(geteuid());
-    return user ? user->pw_name : fmt::format("user {}", geteuid());
-}
-
-/// nullopt if the agent must be asked over HTTP.
-std::optional<AgentAnswer> ask_on_this_host(const Options& options) {
-    const auto agent = endpoint_of_url(options.url);
-    if (!agent || !options.http_config_file.empty() || !options.user.empty()) return {};
+net::Task<void> ask_about_windows(net::Loop& loop, AgentApi& agent, const Options& options,
+                                  std::optional<AgentAnswer>& answer) {
     const auto& change = options.window_change;
-    const auto author = "&by=" + boost::urls::encode(name_of_user(), boost::urls::unreserved_chars);
-    const auto answer = exporters::ask_as_administrator(
-        *agent, change.empty() ? "GET" : "POST",
-        windows_path + (change.empty() ? "" : change + author), window_awaited);
-    if (!answer) return {};
-    return answer->status == 200 ? AgentAnswer(answer->body)
-                                 : std::unexpected(error_in(answer->body));
-}
-
-net::Task<void> ask_over_http(net::Loop& loop, AgentApi& agent, std::string change,
-                              std::optional<AgentAnswer>& answer) {
-    auto request = change.empty() ? agent.get(windows_path)
-                                  : agent.post(windows_path + change, window_awaited);
-    answer = co_await std::move(request);
+    answer = co_await ask_as_operator(options, agent, change.empty() ? "GET" : "POST",
+                                      "/api/v1/maintenance" + change);
     loop.stop();
 }
 
@@ -90,11 +59,10 @@ std::vector<std::string> describe_windows(const boost::json::value& answer,
 }  // namespace
 
 int maintenance(const Options& options) {
-    auto answer = ask_on_this_host(options);
-    if (!answer)
-        ask_agent(options, [&](net::Loop& loop, AgentApi& agent) {
-            return ask_over_http(loop, agent, options.window_change, answer);
-        });
+    std::optional<AgentAnswer> answer;
+    ask_agent(options, [&](net::Loop& loop, AgentApi& agent) {
+        return ask_about_windows(loop, agent, options, answer);
+    });
     if (!answer) return 1;
     if (!answer->has_value()) {
         print_message(without_control_characters(answer->error()));

@@ -24,8 +24,8 @@ std::optional<Complaint> mistake_in(const DataLimits& entry, const config::Druid
             fmt::format("this entry never counts, because `{}` matches first", first.name),
             "move it before that entry"};
     const std::span from_here(&entry, &druid.limits.back() + 1);
-    if (std::ranges::none_of(from_here, &DataLimits::has_limit))
-        return Complaint{"a name with `*` only sets limits, and this entry has none",
+    if (std::ranges::none_of(from_here, &DataLimits::has_own_alerts))
+        return Complaint{"a name with `*` only sets limits and labels, and this entry has none",
                          "write {name: ..., max_age: ...}, or the name of each data source"};
     if (!entry.has_limit()) return {};
     if (!druid.finds_all_kinds() && druid.coordinators.empty() && druid.overlords.empty())

@@ -20,6 +20,17 @@ using Labels = std::map<std::string, std::string>;
 Known known_values(const config::Config& config, std::string_view label) {
     Known known;
     if (label == "severity") known = {"critical", "warning", "info", "none"};
+    const auto add = [&](const Labels& labels) {
+        if (const auto own = labels.find(std::string(label)); own != labels.end())
+            known.insert(own->second);
+    };
+    add(config.alerting.external_labels);
+    for (const auto& cluster : config.clusters) {
+        add(cluster.labels);
+        if (!cluster.druid) continue;
+        for (const auto& entry : cluster.druid->limits) add(entry.labels);
+        for (const auto& query : cluster.druid->queries) add(query.labels);
+    }
     if (label == "druid_cluster") {
         for (const auto& cluster : config.clusters) known.insert(cluster.name);
     }
@@ -56,6 +67,16 @@ std::optional<config::Complaint> why_no_alert_has(const config::Config& config,
     }
     const auto known = known_values(config, label);
     if (known.contains(value)) return {};
+    if (label == "datasource") {
+        const auto has_it = [&](const config::Cluster& one) {
+            return one.druid && config::has_own_alerts(one.druid->limits, value);
+        };
+        if (std::ranges::any_of(config.clusters, has_it)) return {};
+        return config::Complaint{message,
+                                 "give this data source `labels` or a limit in `data_sources`"};
+    }
+    if (known.empty())
+        return config::Complaint{message, "add this label to a cluster, a data source or a query"};
     const std::vector<std::string_view> names(known.begin(), known.end());
     return config::Complaint{message, config::did_you_mean(value, names)};
 }
@@ -155,6 +176,11 @@ void for_each_match(const config::ConfigFile& file, WallTime now, const Visit& v
         }
     }
     const auto& overrides = file.config.alerting.overrides;
+    const auto& webhooks = file.config.alerting.webhooks;
+    for (std::size_t i = 0; i < webhooks.size(); ++i) {
+        if (const auto* match = alerting->find("webhooks")->items[i].find("match"))
+            visit(webhooks[i].match, *match, overrides);
+    }
     for (std::size_t i = 0; i < overrides.size(); ++i) {
         const auto* match = alerting->find("overrides")->items[i].find("match");
         if (match == nullptr) continue;

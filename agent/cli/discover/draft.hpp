@@ -9,6 +9,7 @@ namespace druidwatch::cli::discovering {
 /// What a configuration for the found cluster has. A section that it lacks becomes a comment.
 struct Draft : config::Cluster {
     watch::GapList gaps{};
+    bool lacks_spares = false;
     std::vector<SuggestedLimit> suggested_limits{};
     std::vector<config::NamedQuery> suggested_queries{};
 };

@@ -92,6 +92,12 @@ class Trial {
             if (!co_await try_druid(with_reached_processes(facts()))) co_return without_file();
         }
         add_gaps_of_agent();
+        draft_.lacks_spares = std::ranges::any_of(seen().evaluated, [](const auto& row) {
+            return row.invariant->severity == invariants::Severity::warning &&
+                   is_about_spares(*row.invariant) &&
+                   std::ranges::count(row.verdicts, invariants::State::violated,
+                                      &invariants::Verdict::state) > 0;
+        });
         if (!is_safe(lacks_processes)) co_return without_file();
         if (takes_queries()) co_await add_suggestions();
         co_return TriedFile{yaml_of(found_, draft_), draft_.gaps, remarks_};

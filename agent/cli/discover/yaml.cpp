@@ -189,6 +189,12 @@ std::string yaml_of(const Found& found, const Draft& draft) {
     out.comment(0, "What `druidwatch discover " + found.begun_with + "` found.");
     out.line(0, "clusters:");
     out.line(1, "- name: " + yaml_text(draft.name));
+    if (draft.lacks_spares) {
+        out.comment(
+            2,
+            "Some nodes have no spare. If that is on purpose, remove the # before the next line.");
+        out.line(0, "#    has_spares: false");
+    }
     const auto whole = draft_of(found, draft.name);
     if (whole.zookeeper)
         write_zookeeper(out, found, draft.zookeeper.value_or(*whole.zookeeper), !draft.zookeeper);

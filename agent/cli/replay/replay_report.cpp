@@ -81,9 +81,10 @@ bool fires_in(const Stretch& stretch, const Happened& happened, const Event& eve
 bool is_pending(const Event& event, const Happened& happened) {
     const auto& what = std::get<AlertChange>(event.what);
     return std::ranges::any_of(happened.pending, [&](const alerting::Alert& alert) {
-        const alerting::AlertKey key{event.cluster, parse_tier(event.tier).value(), what.name,
-                                     what.node};
-        return alert.key == key && is_same_moment(alert.violated_since, what.since);
+        const auto& key = alert.key;
+        return key.cluster == event.cluster && name_of(key.tier) == event.tier &&
+               key.name == what.name && key.node == what.node &&
+               is_same_moment(alert.violated_since, what.since);
     });
 }
 

@@ -24,11 +24,26 @@ struct SeenProcess {
     SettingList version{};  ///< empty if it is not known
     SettingList properties{};
     Monotonic version_since{};  ///< it has had this version at least since then
+    /// When the agent last saw it answer after a restart, or after a long silence.
+    std::optional<Monotonic> returned_at{};
+    std::string identity{};  ///< of a database; that of PostgreSQL changes with each start
 
     std::string_view version_name() const {
         return version.empty() ? std::string_view() : version[0].shown;
     }
     bool operator==(const SeenProcess&) const = default;
+};
+
+/// What the agent last knew of a MiddleManager or an Indexer, which it does not ask itself.
+struct SeenWorker {
+    /// An autoscaler removes workers for good.
+    static constexpr milliseconds forgotten_after = 1h;
+
+    std::optional<Monotonic> away_since{};
+    std::optional<Monotonic> returned_at{};
+    std::optional<WallTime> announced_start{};
+
+    bool operator==(const SeenWorker&) const = default;
 };
 
 /// What a cluster had at the last evaluation. What differs at the next one is a `Change`.
@@ -42,6 +57,7 @@ struct LastSeen {
     };
 
     std::map<std::string, SeenProcess, std::less<>> processes;  ///< by node
+    std::map<std::string, SeenWorker, std::less<>> workers{};   ///< by node
     std::optional<Monotonic> first_listed{};  ///< when the agent first had a list of processes
     // These are nullopt until a leader has listed them.
     std::optional<std::vector<std::string>> data_sources{};

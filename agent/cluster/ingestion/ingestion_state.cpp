@@ -123,7 +123,8 @@ void IngestionState::take(const SupervisorList& next, const Leader& leader, Inst
 }
 
 void IngestionState::take(const SupervisorReport& report, const Leader& leader,
-                          const std::vector<std::string>& named, Instant answered) {
+                          const std::vector<std::string>& named, Instant answered,
+                          std::span<const config::DataLimits> entries) {
     ++reports_;
     if (report.kind == Kind::absent || report.kind == Kind::terminated) {
         refuted_at_[report.id] = answered.mono;
@@ -164,7 +165,7 @@ void IngestionState::take(const SupervisorReport& report, const Leader& leader,
     if (!supervisor.stream || !supervisor.stream->stop()) {
         supervisor.incident.reset();
     } else if (!supervisor.incident) {
-        join_incident(report.id, named, answered.mono);
+        join_incident(report.id, named, entries, answered.mono);
     }
 }
 
@@ -203,11 +204,15 @@ void IngestionState::leave_out_silence(Monotonic now) {
 }
 
 void IngestionState::join_incident(const std::string& id, const std::vector<std::string>& named,
-                                   Monotonic now) {
+                                   std::span<const config::DataLimits> entries, Monotonic now) {
     auto& stopped = supervisors.at(id);
+    const auto is_alone = [&](const Supervisor& one) {
+        return config::has_own_alerts(entries, one.data_source);
+    };
     const auto same = std::ranges::find_if(supervisors, [&](const auto& entry) {
         const auto& other = entry.second;
         return other.incident && now - other.incident->began < together_within &&
+               !is_alone(other) && !is_alone(stopped) &&
                other.may_page(named) == stopped.may_page(named) &&
                have_same_cause(*other.stream->stop(), *stopped.stream->stop());
     });

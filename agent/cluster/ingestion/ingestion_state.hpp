@@ -9,6 +9,7 @@
 #include "cluster/ingestion/stream.hpp"
 #include "cluster/ingestion/stream_lag.hpp"
 #include "cluster/ingestion/task_answers.hpp"
+#include "config/data_limits.hpp"
 
 namespace druidwatch::cluster {
 
@@ -95,9 +96,11 @@ class IngestionState {
     static constexpr milliseconds loss_is_kept = 24h;
 
     void take(const SupervisorList& list, const Leader& leader, Instant asked);
-    /// `named`: the data sources of the file. Their stops are not mixed with others.
+    /// `named`: the data sources of the file. Their stops are not mixed with others. A data source
+    /// that has alerts of its own by the `entries` stops alone.
     void take(const SupervisorReport& report, const Leader& leader,
-              const std::vector<std::string>& named, Instant answered);
+              const std::vector<std::string>& named, Instant answered,
+              std::span<const config::DataLimits> entries = {});
     void take(const RowStats& stats, Instant answered);
     /// For alerts from before the agent's start.
     void remember_loss(const std::string& id, Instant since);
@@ -125,7 +128,8 @@ class IngestionState {
     /// Whether the Overlord has lately reported about any supervisor.
     bool are_reports_current(Monotonic now) const;
     void leave_out_silence(Monotonic now);
-    void join_incident(const std::string& id, const std::vector<std::string>& named, Monotonic now);
+    void join_incident(const std::string& id, const std::vector<std::string>& named,
+                       std::span<const config::DataLimits> entries, Monotonic now);
     std::vector<std::string> due_guesses(const std::vector<std::string>& data_sources,
                                          Monotonic now) const;
     void ask_for_one_error(std::vector<Question>& round, Monotonic now) const;

@@ -55,6 +55,9 @@ Codec<Webhook> webhook_section() {
              one_of<std::string>(
                  {{"critical", "critical"}, {"warning", "warning"}, {"info", "info"}}),
              "The least severity that is sent."),
+         key("match", &Webhook::match,
+             named("a map of labels, such as {team: data}", one_line(), one_line()),
+             "The webhook gets only the alerts with these labels."),
          key("send_resolved", &Webhook::send_resolved, boolean(),
              "Whether the webhook gets a message when an alert resolves."),
          key("repeat_interval", &Webhook::repeat_interval, duration(0s, 24h * 7),
@@ -105,8 +108,9 @@ Codec<Maintenance> maintenance_section() {
         problems.add(map.find("to")->place, "the maintenance ends before it begins",
                      "write a time after `from`");
     };
-    const auto reason = scalar_codec<std::string>("one line of at most 200 bytes", parse_reason,
-                                                  [](const std::string& text) { return text; });
+    const auto reason =
+        scalar_codec<std::string>("one line of at most 200 characters", parse_reason,
+                                  [](const std::string& text) { return text; });
     return map_of(Section<Maintenance>{
         "a map with match, from and to",
         {key("match", &Maintenance::match, label_match(),

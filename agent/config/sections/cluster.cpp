@@ -60,6 +60,8 @@ Codec<Cluster> cluster_section() {
          key("labels", &Cluster::labels, labels(),
              "Labels for the alerts, metrics and rules of this cluster. They replace "
              "`external_labels` of the same name."),
+         key("has_spares", &Cluster::has_spares, boolean(),
+             "With `false`, the cluster lacks spare nodes on purpose, and no alert tells of that."),
          key("zones", &Cluster::zones,
              named("a map, such as {east: [host1, host2]}", one_line(),
                    list_of(one_line(), std::identity())),

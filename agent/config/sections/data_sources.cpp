@@ -16,22 +16,25 @@ void check_entry(DataLimits& entry, const Value& map, Problems& problems) {
 Codec<DataLimits> entry_as_map() {
     const auto limit = duration(1s, std::chrono::days(365));
     return map_of(Section<DataLimits>{
-        "a name, or {name, max_age, max_lag, severity}",
-        {required(key("name", &DataLimits::name, one_line(),
-                      "A data source or a supervisor. With `*`, which stands for any text, the "
-                      "entry only sets limits. A data source has the limits of its own name, or "
-                      "else those of the first entry with `*` that matches.")),
+        "a name, or {name, max_age, max_lag, severity, labels}",
+        {required(
+             key("name", &DataLimits::name, one_line(),
+                 "A data source or a supervisor. With `*`, which stands for any text, the "
+                 "entry only sets limits and labels. A data source has those of its own name, or "
+                 "else those of the first entry with `*` that matches.")),
          key("max_age", &DataLimits::max_age, limit,
              "DataLate fires if no new rows have arrived for this time."),
          key("max_lag", &DataLimits::max_lag, limit,
              "DataLate fires if a row of the stream waits longer until a task reads it."),
          key("severity", &DataLimits::is_critical,
              one_of<bool>({{"warning", false}, {"critical", true}}),
-             "A critical limit pages, and breaks the part `ingestion`.")},
+             "A critical limit pages, and breaks the part `ingestion`."),
+         key("labels", &DataLimits::labels, labels(),
+             "Labels for the alerts of this data source.")},
         check_entry});
 }
 
-/// An entry without a limit is only its name.
+/// An entry without a limit and labels is only its name.
 Codec<DataLimits> entry() {
     auto codec = entry_as_map();
     codec.read = [read_map = codec.read](const Value& value,
@@ -42,7 +45,7 @@ Codec<DataLimits> entry() {
         });
     };
     codec.write = [write_map = codec.write](const DataLimits& one) {
-        return one.has_limit() ? write_map(one) : scalar(one.name);
+        return one.has_own_alerts() ? write_map(one) : scalar(one.name);
     };
     return codec;
 }
@@ -51,7 +54,7 @@ void take_entries(Druid& druid, const Entries& entries) {
     for (const auto& one : entries) {
         if (one.is_pattern()) continue;
         druid.data_sources.push_back(one.name);
-        if (one.has_limit()) druid.limits.push_back(one);
+        if (one.has_own_alerts()) druid.limits.push_back(one);
     }
     std::ranges::copy_if(entries, std::back_inserter(druid.limits), &DataLimits::is_pattern);
 }

@@ -1,3 +1,4 @@
+#include <boost/url/parse.hpp>
 #include <fmt/format.h>
 
 #include "base/text.hpp"
@@ -90,6 +91,17 @@ Parsed<std::string> parse_context_key(std::string_view text) {
                                      "write a key such as sqlTimeZone"});
 }
 
+/// Chats and the page make a link of it, so it has no sign that would end a link there.
+Parsed<std::string> parse_link(std::string_view text) {
+    const auto url = boost::urls::parse_uri(text);
+    if (url && (url->scheme() == "http" || url->scheme() == "https") &&
+        text.find_first_of("()") == std::string_view::npos)
+        return std::string(text);
+    return std::unexpected(Complaint{fmt::format("`{}` is no link", text),
+                                     "write a URL such as https://wiki.example/clicks, with %20 "
+                                     "for a space and %28 and %29 for brackets"});
+}
+
 void check_query(NamedQuery& query, const Value& map, Problems& problems) {
     if (2 * query.timeout > query.interval)
         problems.add(map.place, "the query could run for more than half of the time",
@@ -118,7 +130,11 @@ Codec<NamedQuery> query_section() {
          key("context", &NamedQuery::context,
              named("a map, such as {sqlTimeZone: Europe/Berlin}",
                    text_codec("a key of Druid's query context", parse_context_key), one_line()),
-             "Druid's query context.")},
+             "Druid's query context."),
+         key("labels", &NamedQuery::labels, labels(), "Labels for its alerts."),
+         key("summary", &NamedQuery::summary, one_line(), "The first sentence of NamedQueryFails."),
+         key("runbook_url", &NamedQuery::runbook_url, text_codec("a URL", parse_link),
+             "Your own runbook for NamedQueryFails.")},
         check_query});
 }
 

@@ -204,8 +204,8 @@ Codec<std::string> free_text(std::string expected) {
 }
 
 Codec<std::map<std::string, std::string>> label_match() {
-    static constexpr std::array<std::string_view, 5> known{"alertname", "severity", "druid_cluster",
-                                                           "tier", "node"};
+    static constexpr std::array<std::string_view, 6> known{"alertname", "severity", "druid_cluster",
+                                                           "tier",      "node",     "datasource"};
 
     const std::string expected =
         "a map of labels, such as {druid_cluster: production, tier: broker}";

@@ -11,6 +11,7 @@ namespace druidwatch::invariants::data {
 namespace {
 
 using cluster::ClusterView;
+using Shrinks = decltype(cluster::SizeHistory().to_tell());
 
 /// "events (from 12 GB to 2 GB)", or "events (all of 12 GB)"
 std::string describe_shrink(const std::string& name, const cluster::Shrink& shrink) {
@@ -43,10 +44,9 @@ std::string why_shrunk(const cluster::DataState& data, const std::string& name,
 }
 
 /// `who` and `what_to_do` are sentences without a space around them.
-Verdict lost_data(std::string_view who, std::string_view what_to_do, const ClusterView& view,
-                  Monotonic now) {
+Verdict lost_data(const Shrinks& shrinks, std::string_view who, std::string_view what_to_do,
+                  const ClusterView& view, Monotonic now) {
     const auto& data = *view.druid->data;
-    const auto shrinks = data.sizes->to_tell();
     std::vector<std::string> lost;
     std::vector<std::string> names;
     for (const auto& [name, shrink] : shrinks) {
@@ -72,6 +72,21 @@ Verdicts without_loss(const cluster::SizeHistory& sizes, bool is_given_up) {
     return {{.state = State::holds, .is_accepted = is_given_up}};
 }
 
+Verdict have_shrunk(const Shrinks& shrinks, const ClusterView& view, Monotonic now) {
+    if (shrinks.empty())
+        return {.state = State::holds, .is_accepted = view.druid->data->sizes->is_shrink_given_up};
+    auto verdict = lost_data(shrinks,
+                             shrinks.size() == 1 ? "A data source has lost most of its data:"
+                                                 : "Data sources have lost most of their data:",
+                             "Queries return less data, without an error.", view, now);
+    const auto is_named_and_gone = [&](const auto& one) {
+        return !one.second.left && std::ranges::count(view.druid->data_sources, one.first) > 0;
+    };
+    // DataSourceDown pages within its longest hold, and is then the only message.
+    if (std::ranges::all_of(shrinks, is_named_and_gone)) verdict.hold = data_sources::timeout_hold;
+    return verdict;
+}
+
 }  // namespace
 
 Verdicts data_vanished(const ClusterView& view, Monotonic now) {
@@ -79,7 +94,8 @@ Verdicts data_vanished(const ClusterView& view, Monotonic now) {
     if (data.sizes->total_loss == 0 || !data.sizes->has_loss_to_tell())
         return without_loss(*data.sizes, data.sizes->is_total_loss_given_up);
     const bool knows_none = data.counted_at && data.sources.empty();
-    return {lost_data(knows_none ? "The Coordinator knows no data source any more, and has lost"
+    return {lost_data(data.sizes->to_tell(),
+                      knows_none ? "The Coordinator knows no data source any more, and has lost"
                                  : "Queries reach less than a tenth of the data:",
                       fmt::format("If that is intended, end this alert with `druidwatch "
                                   "maintenance --accept-loss --cluster.name={}`.",
@@ -88,18 +104,23 @@ Verdicts data_vanished(const ClusterView& view, Monotonic now) {
 }
 
 Verdicts data_source_shrank(const ClusterView& view, Monotonic now) {
-    const auto& sizes = *view.druid->data->sizes;
+    const auto& druid = *view.druid;
+    const auto& sizes = *druid.data->sizes;
     const auto shrinks = sizes.to_tell();
-    if (shrinks.empty()) return without_loss(sizes, sizes.is_shrink_given_up);
-    auto verdict = lost_data(shrinks.size() == 1 ? "A data source has lost most of its data:"
-                                                 : "Data sources have lost most of their data:",
-                             "Queries return less data, without an error.", view, now);
-    const auto is_named_and_gone = [&](const auto& one) {
-        return !one.second.left && std::ranges::count(view.druid->data_sources, one.first) > 0;
-    };
-    // DataSourceDown pages within its longest hold, and is then the only message.
-    if (std::ranges::all_of(shrinks, is_named_and_gone)) verdict.hold = data_sources::timeout_hold;
-    return {std::move(verdict)};
+    if (shrinks.empty() && without_loss(sizes, sizes.is_shrink_given_up).empty()) return {};
+    // The data sources without alerts of their own have the empty name.
+    std::map<std::string, Shrinks> by_alert{{"", {}}};
+    if (!druid.limits.empty()) {
+        for (const auto& [name, source] : druid.data->sources) {
+            if (has_own_alerts(druid.limits, name)) by_alert.try_emplace(name);
+        }
+    }
+    for (const auto& one : shrinks)
+        by_alert[has_own_alerts(druid.limits, one.first) ? one.first : ""].push_back(one);
+    Verdicts all;
+    for (const auto& [name, its] : by_alert)
+        all.push_back(have_shrunk(its, view, now).only_for(name));
+    return all;
 }
 
 }  // namespace druidwatch::invariants::data

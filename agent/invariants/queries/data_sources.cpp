@@ -85,7 +85,7 @@ Verdict lacks_data_sources(const Facts& facts, const Broker& broker) {
 
 /// Violated if no Broker has any table, or a table that the file names. If they have lost another
 /// table, queries are not proved. That is no page, because nobody may need that data source.
-Verdict all_lack_tables(const Facts& facts) {
+Verdict all_lack_tables(const Facts& facts, const auto& is_concerned) {
     const auto& druid = facts.druid();
     const auto lacks_any = [](const Broker& broker) {
         const auto* seen = broker.tables.last_answer();
@@ -118,7 +118,8 @@ Verdict all_lack_tables(const Facts& facts) {
         return known.empty() || has(druid.data_sources, name);
     };
     std::erase_if(missing, [&](const std::string& name) {
-        return known.contains(name) || (!is_needed(name) && !druid.seen_tables->contains(name));
+        return known.contains(name) || !is_concerned(name) ||
+               (!is_needed(name) && !druid.seen_tables->contains(name));
     });
     if (missing.empty()) return holds();
     const auto names = enumerate_some({missing.begin(), missing.end()});
@@ -299,10 +300,9 @@ const DataQuery* refused_everywhere(const std::string& name, const DruidView& dr
 }
 
 /// Sentences after a space, if Druid has no used segment of a named data source. Else empty.
-std::string advice_if_dropped(const DruidView& druid, std::span<const QueriedNode> nodes,
-                              Monotonic now) {
+std::string advice_if_dropped(const DruidView& druid, std::vector<std::string> dropped,
+                              std::span<const QueriedNode> nodes, Monotonic now) {
     const auto& data = *druid.data;
-    auto dropped = druid.data_sources;
     std::erase_if(dropped, [&](const std::string& name) {
         const auto finds_no_segment = [&](const QueriedNode& at) {
             const auto query = last_query(at, name, now);
@@ -319,21 +319,37 @@ std::string advice_if_dropped(const DruidView& druid, std::span<const QueriedNod
         enumerate_some(dropped), had_segments ? " any more: the data was dropped" : "");
 }
 
-}  // namespace
-
-Verdict down(const Facts& facts) {
-    const auto& druid = facts.druid();
-    auto of_tables = all_lack_tables(facts);
-    if (druid.data_sources.empty()) return of_tables;
-    std::vector<QueriedNode> nodes;
-    for (const auto& one : druid.brokers) nodes.push_back(queried(facts, one));
-    for (const auto& one : druid.routers) nodes.push_back(queried(facts, one));
-    for (const auto& one : druid.balancers) nodes.push_back(queried(facts, one));
-    auto of_queries = fail_at_all(druid.data_sources, nodes, "through all Brokers",
+/// For the data sources for which `is_concerned` is true.
+Verdict are_down(const Facts& facts, std::span<const QueriedNode> nodes, const auto& is_concerned) {
+    auto names = facts.druid().data_sources;
+    std::erase_if(names, std::not_fn(is_concerned));
+    auto of_queries = fail_at_all(names, nodes, "through all Brokers",
                                   failover_budget(facts.view) + after_failover, facts);
     if (of_queries.state == State::violated)
-        of_queries.text += advice_if_dropped(druid, nodes, facts.now);
-    return worse(std::move(of_tables), std::move(of_queries));
+        of_queries.text += advice_if_dropped(facts.druid(), names, nodes, facts.now);
+    return worse(all_lack_tables(facts, is_concerned), std::move(of_queries));
+}
+
+}  // namespace
+
+Verdicts down(const Facts& facts) {
+    const auto& druid = facts.druid();
+    std::vector<QueriedNode> nodes;
+    if (!druid.data_sources.empty()) {
+        for (const auto& one : druid.brokers) nodes.push_back(queried(facts, one));
+        for (const auto& one : druid.routers) nodes.push_back(queried(facts, one));
+        for (const auto& one : druid.balancers) nodes.push_back(queried(facts, one));
+    }
+    auto alone = druid.data_sources;
+    std::erase_if(alone, [&](const auto& name) { return !has_own_alerts(druid.limits, name); });
+    Verdicts all;
+    all.push_back(
+        are_down(facts, nodes, [&](const std::string& name) { return !has(alone, name); }));
+    for (const auto& own : alone)
+        all.push_back(are_down(facts, nodes, [&](const std::string& name) {
+                          return name == own;
+                      }).only_for(own));
+    return all;
 }
 
 Verdict fails_at(const Facts& facts, const Broker& broker) {

@@ -21,7 +21,7 @@ inline constexpr milliseconds after_failover = 25s;
 inline constexpr milliseconds timeout_hold = 5min;
 
 /// DataSourceDown: a data source can't be queried anywhere.
-Verdict down(const Facts& facts);
+Verdicts down(const Facts& facts);
 /// DataSourceFails: it can't be queried through one node. `tier` has the Brokers, the Routers or
 /// the load balancers.
 Verdicts fails(const Facts& facts, Tier tier);

@@ -32,7 +32,8 @@ Verdict fails_if(bool (*is_so)(const NamedQuery&, QueryState), const NamedQuery&
     if (status.state == QueryState::unknown) return unknown(std::move(status.text));
     if (!is_so(query, status.state)) return holds();
     // As a cause, its long hold for timeouts would make Alertmanager delay all other pages.
-    if (data_sources::down(facts).state == State::violated) return unknown(std::move(status.text));
+    if (std::ranges::count(data_sources::down(facts), State::violated, &Verdict::state) > 0)
+        return unknown(std::move(status.text));
     // Queries fail until Druid drops a data server that has crashed.
     return as_violation(std::move(status))
         .after(failover_budget(facts.view) + data_sources::after_failover);

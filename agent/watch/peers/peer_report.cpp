@@ -76,7 +76,8 @@ alerting::PeerVerdicts::Proved proved_by(const json::object& cluster) {
         if (!state || !tier || (by_peer && *by_peer == true)) continue;
         const auto* kept = verdict.if_contains("kept");
         proved.emplace(alerting::AlertKey{text(cluster.at("name")), *tier, text(verdict.at("name")),
-                                          text(verdict.at("node"))},
+                                          text(verdict.at("node")),
+                                          std::string(string_at(value, "datasource"))},
                        kept && *kept == true ? alerting::PeerState::kept : *state);
     }
     return proved;
@@ -135,6 +136,8 @@ std::expected<PeerReport, std::string> read_peer_report(std::string_view documen
         const auto* sends = root.if_contains("sends");
         report.sends = sends ? alerts_in(*sends) : alerts_of_older_agent(report);
         add_windows(report, root);
+        if (const auto* told = root.if_contains("told")) report.told = alerting::read_told(*told);
+        if (const auto* rolls = root.if_contains("rolls")) report.rolls = read_roll_claims(*rolls);
         return report;
     } catch (const std::exception&) {
         return std::unexpected("its answer is not from a druidwatch agent");

@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "alerting/peer_verdicts.hpp"
+#include "alerting/webhooks/told_by_peers.hpp"
 #include "cluster/peer_reach.hpp"
 #include "config/config.hpp"
+#include "watch/roll_claims.hpp"
 
 namespace druidwatch::watch {
 
@@ -26,6 +28,8 @@ struct PeerReport {
     std::set<alerting::LabelSet> sends{};
     std::vector<config::Maintenance>
         maintenance{};  ///< its own windows, without those of its peers
+    alerting::ToldByReceiver told{};
+    std::vector<RollClaim> rolls{};
 };
 
 /// Reads the answer of /api/v1/clusters. Returns an error text if it can't be read. A node counts

@@ -16,8 +16,9 @@ void verdicts(const ClusterScrape& cluster, Samples& samples) {
                                    name_of(State::unknown)};
     for (const auto& [invariant, verdicts] : cluster.snapshot.evaluated) {
         for (const auto& verdict : verdicts) {
-            samples.add_states({cluster.name(), invariant->id.name, verdict.node}, states,
-                               name_of(verdict.state), {name_of(invariant->id.tier)});
+            samples.add_states(
+                {verdict.own_data_source, cluster.name(), invariant->id.name, verdict.node}, states,
+                name_of(verdict.state), {name_of(invariant->id.tier)});
         }
     }
 }
@@ -75,7 +76,8 @@ void active_alerts(const Scrape& scrape, Samples& samples) {
 void maintenance(const Scrape& scrape, Samples& samples) {
     for (const alerting::Alert& alert : scrape.snapshot.alerts()) {
         if (alert.key.cluster.empty() || alert.state == AlertState::resolved) continue;
-        samples.add({alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
+        samples.add({alert.key.data_source, alert.key.cluster, alert.key.name, alert.key.node,
+                     name_of(alert.key.tier)},
                     alert.in_maintenance ? 1 : 0);
     }
 }
@@ -86,7 +88,8 @@ void kept(const Scrape& scrape, Samples& samples) {
     for (const alerting::Alert& alert : scrape.snapshot.alerts()) {
         if (alert.key.cluster.empty() || alert.ends_elsewhere) continue;
         samples.add(
-            {alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
+            {alert.key.data_source, alert.key.cluster, alert.key.name, alert.key.node,
+             name_of(alert.key.tier)},
             alert.state == AlertState::firing && alert.basis == alerting::Basis::kept ? 1 : 0);
     }
 }
@@ -123,10 +126,11 @@ Subject availability_metrics() {
                  .sample = each_cluster(part_times)},
                 {.name = "druid_ha_invariant",
                  .unit = "0 or 1",
-                 .labels = {"druid_cluster", "invariant", "node", "state", "tier"},
-                 .help = "The state of an invariant of high availability: 1 for its current state "
-                         "(holds, violated, unknown), 0 for the others. It has a node if the "
-                         "invariant is about one node.",
+                 .labels = {"datasource", "druid_cluster", "invariant", "node", "state", "tier"},
+                 .help =
+                     "The state of an invariant of high availability: 1 for its current state "
+                     "(holds, violated, unknown), 0 for the others. It has a node if the "
+                     "invariant is about one node, and a datasource if that has alerts of its own.",
                  .absent = "if the cluster does not have this part",
                  .sample = each_cluster(verdicts)},
                 {.name = "druid_ha_headroom",
@@ -146,14 +150,14 @@ Subject availability_metrics() {
                  .sample = active_alerts},
                 {.name = "druid_ha_alert_in_maintenance",
                  .unit = "0 or 1",
-                 .labels = {"druid_cluster", "invariant", "node", "tier"},
+                 .labels = {"datasource", "druid_cluster", "invariant", "node", "tier"},
                  .help = "Whether a pending or firing alert is not sent because of a maintenance "
                          "window or a normal restart.",
                  .absent = "if there is no alert",
                  .sample = maintenance},
                 {.name = "druid_ha_alert_kept",
                  .unit = "0 or 1",
-                 .labels = {"druid_cluster", "invariant", "node", "tier"},
+                 .labels = {"datasource", "druid_cluster", "invariant", "node", "tier"},
                  .help = "Whether an alert still fires although its fault is over, because the "
                          "fault comes and goes.",
                  .absent = "if there was no alert in the last 15 min",

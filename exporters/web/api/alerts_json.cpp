@@ -33,6 +33,7 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
     }
     if (alert.is_recovering())
         object["recovering_since"] = rfc3339(*alert.series->recovering_since);
+    if (!alert.key.data_source.empty()) object["datasource"] = alert.key.data_source;
     object["nodes"] = json::array(alert.nodes.begin(), alert.nodes.end());
     object["in_maintenance"] = alert.in_maintenance;
     if (alert.restart_awaited_until)

@@ -227,8 +227,11 @@ json::array invariants_json(const watch::ClusterSnapshot& cluster) {
                 {"by_peer", verdict.by_peer},
                 {"explained_by", verdict.explained_by ? to_string(verdict.explained_by->id) : ""},
                 {"kept", kept.contains({cluster.view.name, invariant->id.tier,
-                                        std::string(invariant->id.name), verdict.node})},
+                                        std::string(invariant->id.name), verdict.node,
+                                        verdict.own_data_source})},
                 {"evidence", evidence_json(verdict.evidence)}});
+            if (!verdict.own_data_source.empty())
+                array.back().as_object()["datasource"] = verdict.own_data_source;
         }
     }
     return array;

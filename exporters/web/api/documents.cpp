@@ -76,6 +76,8 @@ std::string clusters_document(const watch::Snapshot& snapshot) {
     document["clusters"] = clusters_json(snapshot);
     document["sends"] = sends_json(snapshot);
     add_own_windows(document, snapshot);
+    document["rolls"] = json_of(snapshot.rolls);
+    if (snapshot.told) document["told"] = alerting::json_of(*snapshot.told);
     return boost::json::serialize(document);
 }
 
