@@ -769,7 +769,7 @@ inhibit_rules:
       - alertname = "DruidHaDataLate"
       - tier = "overlord"
       - severity != "critical"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "overlord"
@@ -787,7 +787,7 @@ inhibit_rules:
       - alertname = "DruidHaDataLate"
       - tier = "overlord"
       - severity != "critical"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
@@ -803,7 +803,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "overlord"
-    equal: [druid_cluster]
+    equal: [druid_cluster, datasource]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
@@ -811,7 +811,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaDataLate"
       - tier = "overlord"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
@@ -819,7 +819,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaDataLate"
       - tier = "ingestion"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
@@ -835,7 +835,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaDataLate"
       - tier = "overlord"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaSupervisorLost"
       - tier = "ingestion"
@@ -843,7 +843,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaDataLate"
       - tier = "overlord"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaSupervisorLost"
       - tier = "ingestion"
@@ -851,7 +851,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaDataLate"
       - tier = "ingestion"
-    equal: [druid_cluster, node]
+    equal: [druid_cluster, node, datasource]
   - source_matchers:
       - alertname = "DruidHaSegmentsUnavailable"
       - tier = "historical"
@@ -1084,7 +1084,7 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaDataSourceShrank"
       - tier = "historical"
-    equal: [druid_cluster]
+    equal: [druid_cluster, datasource]
   - source_matchers:
       - alertname = "DruidHaDataSourceDown"
       - tier = "broker"

@@ -2,7 +2,7 @@
 
 _druidwatch() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-    local commands="run check status audit discover drill report replay record ok-to-stop maintenance test-alert runbook rules version"
+    local commands="run check status audit discover drill report replay record ok-to-stop roll maintenance test-alert runbook rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check --config.syntax-only"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
@@ -19,7 +19,7 @@ _druidwatch() {
     [[ $before == "=" ]] && flag=${COMP_WORDS[COMP_CWORD-2]}
     [[ $before == --* && $word != -* && -z $flag ]] && flag=$before
     case $flag in
-        --config.file | --web.config.file | --http.config.file | --out)
+        --config.file | --web.config.file | --http.config.file | --out | --disable-worker | --enable-worker | --switchover)
             compopt -o filenames
             mapfile -t COMPREPLY < <(compgen -f -- "$word")
             return ;;
@@ -46,7 +46,8 @@ _druidwatch() {
         replay) words+=" --url= --user= --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --user= --http.config.file= --from= --to= --out= --anonymous" ;;
         ok-to-stop) words+=" --config.file= --url= --user= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
-        maintenance) words+=" $asking --cluster.name= --host= --zone= --alert= --for= --reason= --end --accept-loss" ;;
+        roll) words+=" --url= --user= $searching --host= --zone= --for= --reason= --wait= --accept= --kind= --by-host --disable-worker= --enable-worker= --switchover= --dry-run" ;;
+        maintenance) words+=" $asking --cluster.name= --host= --zone= --alert= --for= --reason= --until-back --end --all --accept-loss" ;;
         test-alert) words+=" --config.file= --cluster.name= --severity= --largest" ;;
         runbook) words+=" --url= --user= $searching" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
