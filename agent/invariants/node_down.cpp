@@ -41,8 +41,9 @@ template <class Node>
 Verdict process_down(const Facts& facts, const Node& process) {
     const auto status = facts.status_of(process);
     if (status.status == Status::answers) return holds();
-    if (status.status == Status::down && has_ended_normally(facts.view, process) &&
-        std::ranges::count(facts.view.expected_back, process.node) == 0)
+    const bool must_run =
+        process.configured || std::ranges::count(facts.view.expected_back, process.node) > 0;
+    if (status.status == Status::down && !must_run && has_ended_normally(facts.view, process))
         return holds();
     if (status.status == Status::reached_by_peer) return reached_by_peer(status);
     if (status.status == Status::down) {
