@@ -35,8 +35,10 @@ std::string add_parameter(Request& request, const std::string& key, const std::s
     } else if (key == "kind") {
         Kind kind{};
         if (!boost::describe::enum_from_string(value.c_str(), kind) || !is_restarted(kind))
-            return "kind: write historical, worker, broker, router, overlord, master, zookeeper or "
-                   "metadata";
+            return fmt::format(
+                "`{}` is no kind of node: write historical, worker, broker, router, overlord, "
+                "master, zookeeper or metadata",
+                value);
         request.kinds.insert(kind);
     } else if (key == "accept") {
         const auto index = std::ranges::find(risk_names, value) - risk_names.begin();

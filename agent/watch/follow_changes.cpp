@@ -61,7 +61,9 @@ void ChangeFollower::follow_processes() {
     if (view_.druid) {
         for_each_process_kind(*view_.druid, [&](const auto& nodes) {
             for (const auto& node : nodes) {
-                if (!node.may_be_another && !node.on_trial) follow(node.kind.tier, node);
+                // An address that stays after the comparison is the only way to its process.
+                const bool is_own_node = !node.may_be_another || view_.druid->names_compared;
+                if (is_own_node && !node.on_trial) follow(node.kind.tier, node);
             }
         });
     }

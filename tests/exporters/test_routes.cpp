@@ -61,6 +61,7 @@ TEST_CASE("every route that an error names has an answer") {
                                                        {"/api/v1/maintenance/begin", 405},
                                                        {"/api/v1/maintenance/end", 405},
                                                        {"/api/v1/maintenance/accept-loss", 405},
+                                                       {"/api/v1/roll", 405},
                                                        {"/-/reload", 405}};
         const auto other = others.find(path);
         CHECK(get(path).status == (other == others.end() ? 200 : other->second));

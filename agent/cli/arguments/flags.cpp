@@ -280,7 +280,9 @@ constexpr OwnHelp own_helps[] = {
     {"cluster.name", restarting, "The cluster. Needed if the agent has several."},
     {"for", restarting, "How long the nodes of one step may take to come back. Default 30m."},
     {"wait", restarting, "How long one step may wait for its yes. Default 2h."},
-    {"accept", restarting, "Accepts a risk in each step: one of `ok-to-stop`, or election."},
+    {"accept", restarting,
+     "Accepts a risk in each step: single-copy, single-node, failover, commit-wait, tasks, "
+     "sticky-balancer, other-parts or election."},
     {"format", on(Command::report), "text, markdown or json. Default text."},
 };
 

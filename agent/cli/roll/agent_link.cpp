@@ -24,8 +24,11 @@ Advice read_advice(const boost::json::value& whole) {
                   .is_final = whole.at("final").as_bool(),
                   .text = std::string(whole.at("text").as_string()),
                   .whole = whole};
-    for (const auto& objection : whole.at("objections").as_array())
+    for (const auto& objection : whole.at("objections").as_array()) {
         advice.risks.emplace(objection.at("risk").as_string());
+        if (!advice.problems.empty()) advice.problems += ' ';
+        advice.problems += objection.at("problem").as_string();
+    }
     return advice;
 }
 
@@ -54,7 +57,7 @@ net::Task<Advice> AgentLink::ask(std::string query, std::set<stopping::Risk> acc
     for (const auto risk : accepted) query += parameter("accept", name_of(risk));
     const auto reply = co_await outside_.get("/api/v1/ok-to-stop?" + in_cluster(query));
     const auto advice = read_reply(reply, read_advice);
-    co_return advice ? *advice : Advice{.text = advice.error()};
+    co_return advice ? *advice : Advice{.text = advice.error(), .problems = advice.error()};
 }
 
 net::Task<Trouble> AgentLink::begin_window(std::string nodes, std::string terms) {

@@ -24,6 +24,7 @@ struct Advice {
     std::string answer = "unknown";
     bool is_final = false;
     std::string text{};
+    std::string problems{};         ///< the text without its advice, which a run may have followed
     std::set<std::string> risks{};  ///< of its objections, as `--accept` names them
     boost::json::value whole{};
 

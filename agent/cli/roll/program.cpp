@@ -3,10 +3,12 @@
 #include <csignal>
 #include <cstring>
 
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "cli/roll/steps.hpp"
 
 namespace druidwatch::cli::rolling {
 namespace {
@@ -67,7 +69,7 @@ net::Task<Trouble> run_program(net::Loop& loop, std::vector<std::string> environ
         std::erase_if(environment, [&](const std::string& one) { return one.starts_with(start); });
         environment.push_back(start + value);
     }
-    const auto shown = fmt::format("`{}`", fmt::join(call.words, " "));
+    const auto shown = fmt::format("`{}`", as_command_line(call.words));
     Child child;
     if (const int error = child.start(call.words, std::move(environment)); error != 0)
         co_return fmt::format("{} can't be started: {}.", shown,

@@ -187,7 +187,7 @@ net::Task<Roll::Outcome> Roll::await_yes(std::string query, std::set<Risk> also_
         if (loop_.now().mono >= deadline)
             co_return Obstacle{
                 fmt::format("No yes has come within {}. {}", human(settings_.wait), advice.text)};
-        say_news(advice.text);
+        say_news("Waiting for a yes: " + advice.problems);
         co_await pause();
     }
 }
@@ -257,7 +257,7 @@ net::Task<Trouble> Roll::run_for_each(Program program, Step step) {
 net::Task<Trouble> Roll::await_return() {
     const auto& state = agent_.state();
     // The window ends earlier, unless the agent does not answer.
-    const auto deadline = loop_.in(settings_.length);
+    const auto deadline = loop_.in(settings_.length + 30s);
     while (!agent_.has_window_ended() && loop_.now().mono < deadline) {
         if (state.is_window_open && !state.awaited.empty())
             say_news(fmt::format("Waiting: {}", fmt::join(state.awaited, " ")));

@@ -64,7 +64,7 @@ void begin_each_kind_with_one_node(Steps& steps) {
     }
 }
 
-std::string for_shell(const std::string& word) {
+std::string quoted_for_shell(const std::string& word) {
     const auto is_plain = [](unsigned char c) {
         return std::isalnum(c) != 0 ||
                std::string_view("-_./:=,@%+").contains(static_cast<char>(c));
@@ -152,8 +152,11 @@ std::string command_for(const Steps& steps, const Settings& settings) {
         std::ranges::copy(names_of(step.nodes), std::back_inserter(words));
     words.emplace_back("--");
     std::ranges::copy(settings.restart, std::back_inserter(words));
-    return fmt::format("druidwatch roll {}",
-                       fmt::join(words | std::views::transform(for_shell), " "));
+    return "druidwatch roll " + as_command_line(words);
+}
+
+std::string as_command_line(const Program& words) {
+    return fmt::to_string(fmt::join(words | std::views::transform(quoted_for_shell), " "));
 }
 
 }  // namespace druidwatch::cli::rolling

@@ -44,6 +44,9 @@ std::string describe(const Steps& steps, const Settings& settings);
 /// The command line that restarts these steps, for a shell.
 std::string command_for(const Steps& steps, const Settings& settings);
 
+/// As a person would type it into a shell.
+std::string as_command_line(const Program& words);
+
 /// "&node=h1%3A8083"
 std::string parameter(std::string_view key, std::string_view value);
 

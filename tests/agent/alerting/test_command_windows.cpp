@@ -52,6 +52,20 @@ TEST_CASE("a window ends by its title or its id, and is kept for the alerts abou
     CHECK(windows.all().size() == 1);
 }
 
+TEST_CASE("all windows can end at once, and each keeps who has ended it") {
+    CommandWindows windows;
+    auto awaiting = window_of("b1:8082");
+    awaiting.awaited = awaiting.nodes;
+    for (const auto& window : {awaiting, window_of("b2:8082"), window_of("b3:8082")})
+        REQUIRE(windows.begin(window));
+    windows.end_by_return(id_of(awaiting), noon + 1min);
+    CHECK(windows.end("", noon + 2min, "bob").size() == 2);
+    CHECK(open_windows(windows.all(), noon + 2min).empty());
+    CHECK(windows.all().front().ended_by == "the return of its nodes");
+    CHECK(config::read_window(json_of(windows.all().back())).ended_by == "bob");
+    CHECK(config::read_window(json_of(awaiting)) == awaiting);
+}
+
 TEST_CASE("only open windows count against the limits") {
     CommandWindows windows;
     for (std::size_t i = 0; i < CommandWindows::most_windows; ++i)

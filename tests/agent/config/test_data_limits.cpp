@@ -27,6 +27,17 @@ TEST_CASE("a name with * only sets limits, and /config writes the same entries")
     CHECK(parse_config(config_as_yaml(*file), "c.yml") == file);
 }
 
+TEST_CASE("labels or a limit give a data source alerts of its own") {
+    const auto file =
+        read("[{name: ads, labels: {team: a}}, {name: 'web_*', max_age: 1h}, clicks]").value();
+    const auto& limits = file.clusters[0].druid->limits;
+    CHECK(has_own_alerts(limits, "ads"));
+    CHECK(has_own_alerts(limits, "web_eu"));
+    CHECK(!has_own_alerts(limits, "clicks"));
+    CHECK(parse_config(config_as_yaml(file), "c.yml") == file);
+    CHECK(!read("[{name: ads, labels: {severity: none}}]"));
+}
+
 TEST_CASE("a data source has its own limits, or else those of the first pattern") {
     const auto file = read(
         "['ads_tmp*', {name: 'ads_*', max_age: 1h}, {name: '*_eu', max_age: 2h}, "

@@ -300,6 +300,30 @@ TEST_CASE("a plan has Druid's order, zone by zone, leaders last, and no two repl
     CHECK(order == "h1 h2h3 h4h5 h6 w1 w2 b1 b2 r1 r2 m2 m1 zk3 zk2 zk1 pg2 pg1 ");
 }
 
+TEST_CASE("a plan can have a part of the cluster, and can go host by host") {
+    const Seen seen(small_model());
+    const auto order_of = [&](const std::string& query) {
+        Names order;
+        const auto plan = seen.advice("plan=true&" + query).plan.value();
+        for (const auto& step : plan) order.push_back(step.restarts.at(0).name);
+        return order;
+    };
+    CHECK(order_of("kind=master,broker") == Names{"b1:8082", "b2:8082", "m2:8081", "m1:8081"});
+    CHECK(order_of("host=m1,zk2,h2&by-host=true") == Names{"h2:1", "zk2:2181", "m1:8081"});
+}
+
+TEST_CASE("a plan ends when its caller has gone") {
+    const Seen seen(small_model());
+    auto request = parse_request("plan=true").value();
+    std::stop_source caller;
+    request.abandoned = caller.get_token();
+    caller.request_stop();
+    auto details = seen.details;
+    const auto advice =
+        advise(request, {{seen.scene.view(), seen.config, details, seen.scene.now()}}, judge);
+    CHECK(advice.plan.value().empty());
+}
+
 TEST_CASE("a list of segments counts only if it is whole") {
     const std::string_view list =
         R"(["A_Z_\"b_2024-01-01T18:00:00.000Z_2024-01-01T19:00:00.000Z_v_1", "c_2024-01-01T18:00:00.000Z_x"])";
@@ -314,8 +338,8 @@ TEST_CASE("a list of segments counts only if it is whole") {
 }
 
 TEST_CASE("a request with a mistake is refused") {
-    for (const auto* query :
-         {"", "node=", "node=a,,b", "node=a&hots=b", "node=a&accept=all", "plan=true&host=a"})
+    for (const auto* query : {"", "node=", "node=a,,b", "node=a&hots=b", "node=a&accept=all",
+                              "node=a&by-host=true", "plan=true&kind=balancer"})
         CHECK(!parse_request(query));
     CHECK(parse_request("node=a&node=b%2Cc")->nodes == Names{"a", "b", "c"});
 }

@@ -21,6 +21,12 @@ TEST_CASE("a request for a window has a title that does not depend on the order 
     CHECK(parse_window_request(query, end).value().title() == title);
 }
 
+TEST_CASE("the length of a window is taken as people type it") {
+    CHECK(parse_length(GENERATE("90m", "1h30m", " 1h 30 min", "90 minutes", "1 hour 30m")) ==
+          90min);
+    CHECK(parse_window_request("node=b1&until-back=true", begin).value().length == 1h);
+}
+
 TEST_CASE("a wrong request for a window gets an error with its remedy") {
     const auto [query, error] = GENERATE(table<std::string, std::string>(
         {{"for=1h", "name a node, a host, a zone, an alert or a cluster"},
@@ -35,6 +41,8 @@ TEST_CASE("a wrong request for a window gets an error with its remedy") {
          {"node=b1&for=1h&reason=" + std::string(201, 'x'), "write at most 200"},
          {"alert=NodeDwon&for=1h", "did you mean NodeDown?"},
          {"alert=Watchdog&for=1h", "no window can cover `Watchdog`"},
+         {"alert=NodeDown&until-back=true", "name a node, a host or a zone"},
+         {"all=true&for=1h", "write only --end --all"},
          {"node=b1&for=1h&plan=true", "unknown parameter `plan`"}}));
     CAPTURE(query);
     const auto request = parse_window_request(query, begin);

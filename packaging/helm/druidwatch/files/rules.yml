@@ -2796,24 +2796,24 @@ groups:
       - alert: DruidHaRowsNotPublished
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="RowsNotPublished",state="violated",tier="overlord"}
               or last_over_time(druid_ha_invariant{invariant="RowsNotPublished",state="violated",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="RowsNotPublished",tier="overlord"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="RowsNotPublished",state="unknown",tier="overlord"}
                 or last_over_time(druid_ha_invariant{invariant="RowsNotPublished",state="unknown",tier="overlord"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaRowsNotPublished",alertstate="firing",tier="overlord"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="RowsNotPublished",tier="overlord"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="RowsNotPublished",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -2829,24 +2829,24 @@ groups:
       - alert: DruidHaRowsNotKept
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="RowsNotKept",state="violated",tier="overlord"}
               or last_over_time(druid_ha_invariant{invariant="RowsNotKept",state="violated",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="RowsNotKept",tier="overlord"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="RowsNotKept",state="unknown",tier="overlord"}
                 or last_over_time(druid_ha_invariant{invariant="RowsNotKept",state="unknown",tier="overlord"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaRowsNotKept",alertstate="firing",tier="overlord"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="RowsNotKept",tier="overlord"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="RowsNotKept",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -2862,24 +2862,24 @@ groups:
       - alert: DruidHaStreamUnreachable
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="StreamUnreachable",state="violated",tier="overlord"}
               or last_over_time(druid_ha_invariant{invariant="StreamUnreachable",state="violated",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="StreamUnreachable",tier="overlord"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="StreamUnreachable",state="unknown",tier="overlord"}
                 or last_over_time(druid_ha_invariant{invariant="StreamUnreachable",state="unknown",tier="overlord"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaStreamUnreachable",alertstate="firing",tier="overlord"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="StreamUnreachable",tier="overlord"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="StreamUnreachable",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -2895,24 +2895,24 @@ groups:
       - alert: DruidHaIngestionStopped
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="overlord"}
               or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="IngestionStopped",tier="overlord"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="overlord"}
                 or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="overlord"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaIngestionStopped",alertstate="firing",tier="overlord"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="overlord"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -2928,24 +2928,24 @@ groups:
       - alert: DruidHaDataLate
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="DataLate",state="violated",tier="overlord"}
               or last_over_time(druid_ha_invariant{invariant="DataLate",state="violated",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="DataLate",tier="overlord"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="DataLate",state="unknown",tier="overlord"}
                 or last_over_time(druid_ha_invariant{invariant="DataLate",state="unknown",tier="overlord"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaDataLate",alertstate="firing",tier="overlord"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="DataLate",tier="overlord"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="DataLate",tier="overlord"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -2963,24 +2963,24 @@ groups:
       - alert: DruidHaIngestionStopped
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="ingestion"}
               or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="ingestion"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="IngestionStopped",tier="ingestion"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="ingestion"}
                 or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="ingestion"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaIngestionStopped",alertstate="firing",tier="ingestion"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="ingestion"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="ingestion"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -2996,24 +2996,24 @@ groups:
       - alert: DruidHaDataLate
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="DataLate",state="violated",tier="ingestion"}
               or last_over_time(druid_ha_invariant{invariant="DataLate",state="violated",tier="ingestion"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="DataLate",tier="ingestion"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="DataLate",state="unknown",tier="ingestion"}
                 or last_over_time(druid_ha_invariant{invariant="DataLate",state="unknown",tier="ingestion"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaDataLate",alertstate="firing",tier="ingestion"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="DataLate",tier="ingestion"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="DataLate",tier="ingestion"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -3029,24 +3029,24 @@ groups:
       - alert: DruidHaSupervisorLost
         expr: |-
           (
-            max by (druid_cluster, node) (
+            max by (druid_cluster, node, datasource) (
               druid_ha_invariant{invariant="SupervisorLost",state="violated",tier="ingestion"}
               or last_over_time(druid_ha_invariant{invariant="SupervisorLost",state="violated",tier="ingestion"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="SupervisorLost",tier="ingestion"}[3m])
             ) == 1
             or (
-              min by (druid_cluster, node) (
+              min by (druid_cluster, node, datasource) (
                 druid_ha_invariant{invariant="SupervisorLost",state="unknown",tier="ingestion"}
                 or last_over_time(druid_ha_invariant{invariant="SupervisorLost",state="unknown",tier="ingestion"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster, node)
+              and on (druid_cluster, node, datasource)
                 ALERTS{alertname="DruidHaSupervisorLost",alertstate="firing",tier="ingestion"}
             )
           )
-          unless on (druid_cluster, node)
-            max by (druid_cluster, node) (
+          unless on (druid_cluster, node, datasource)
+            max by (druid_cluster, node, datasource) (
               druid_ha_alert_in_maintenance{invariant="SupervisorLost",tier="ingestion"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="SupervisorLost",tier="ingestion"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -3130,24 +3130,24 @@ groups:
       - alert: DruidHaDataSourceShrank
         expr: |-
           (
-            max by (druid_cluster) (
+            max by (druid_cluster, datasource) (
               druid_ha_invariant{invariant="DataSourceShrank",state="violated",tier="historical"}
               or last_over_time(druid_ha_invariant{invariant="DataSourceShrank",state="violated",tier="historical"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="DataSourceShrank",tier="historical"}[3m])
             ) == 1
             or (
-              min by (druid_cluster) (
+              min by (druid_cluster, datasource) (
                 druid_ha_invariant{invariant="DataSourceShrank",state="unknown",tier="historical"}
                 or last_over_time(druid_ha_invariant{invariant="DataSourceShrank",state="unknown",tier="historical"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster)
+              and on (druid_cluster, datasource)
                 ALERTS{alertname="DruidHaDataSourceShrank",alertstate="firing",tier="historical"}
             )
           )
-          unless on (druid_cluster)
-            max by (druid_cluster) (
+          unless on (druid_cluster, datasource)
+            max by (druid_cluster, datasource) (
               druid_ha_alert_in_maintenance{invariant="DataSourceShrank",tier="historical"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceShrank",tier="historical"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -3158,7 +3158,7 @@ groups:
           tier: historical
         annotations:
           summary: 'A data source has lost most of its data.'
-          description: '{{ $labels.druid_cluster }} has a data source that has lost most of its data.'
+          description: '{{ $labels.druid_cluster }} has a data source that has lost most of its data{{ with $labels.datasource }}: {{ . }}{{ end }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/DataSourceShrank{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnderReplicated
         expr: |-
@@ -3660,24 +3660,24 @@ groups:
       - alert: DruidHaDataSourceDown
         expr: |-
           (
-            max by (druid_cluster) (
+            max by (druid_cluster, datasource) (
               druid_ha_invariant{invariant="DataSourceDown",state="violated",tier="broker"}
               or last_over_time(druid_ha_invariant{invariant="DataSourceDown",state="violated",tier="broker"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
               or last_over_time(druid_ha_alert_kept{invariant="DataSourceDown",tier="broker"}[3m])
             ) == 1
             or (
-              min by (druid_cluster) (
+              min by (druid_cluster, datasource) (
                 druid_ha_invariant{invariant="DataSourceDown",state="unknown",tier="broker"}
                 or last_over_time(druid_ha_invariant{invariant="DataSourceDown",state="unknown",tier="broker"}[3m])
                   unless on (job, instance, druid_cluster) druid_ha_watch_complete
               ) == 1
-              and on (druid_cluster)
+              and on (druid_cluster, datasource)
                 ALERTS{alertname="DruidHaDataSourceDown",alertstate="firing",tier="broker"}
             )
           )
-          unless on (druid_cluster)
-            max by (druid_cluster) (
+          unless on (druid_cluster, datasource)
+            max by (druid_cluster, datasource) (
               druid_ha_alert_in_maintenance{invariant="DataSourceDown",tier="broker"}
               or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceDown",tier="broker"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
@@ -3688,7 +3688,7 @@ groups:
           tier: broker
         annotations:
           summary: 'A data source can''t be queried through any Broker.'
-          description: '{{ $labels.druid_cluster }} has a data source that can''t be queried.'
+          description: '{{ $labels.druid_cluster }} has a data source that can''t be queried{{ with $labels.datasource }}: {{ . }}{{ end }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNamedQueryFails
         expr: |-

@@ -110,6 +110,13 @@ TEST_CASE_METHOD(Outage, "a new severity replaces the alert, and does not claim 
     CHECK(during(1min) == "+QuorumLost;xQuorumLost;");
 }
 
+TEST_CASE_METHOD(Outage, "a webhook gets only what matches, also if another team has the cause") {
+    outbox.configure(outbox_settings({.settings = {.match = {{"team", "data"}}}}, {}));
+    CHECK(during(1min).empty());
+    consequence.labels_of_owner = {{"team", "data"}};
+    CHECK(during(1min) == "+NoLeader;");
+}
+
 TEST_CASE_METHOD(Outage, "without send_resolved, an alert is still sent each time it fires") {
     outbox.configure(outbox_settings({.settings = {.send_resolved = false}}, {}));
     CHECK(during(1min) == "+QuorumLost;");

@@ -70,7 +70,8 @@ TEST_CASE("the error for an unknown command or flag names the nearest one, or al
     CHECK(error_of({"chekc"}) == "unknown command `chekc`: did you mean `check`?");
     CHECK(error_of({"install"}) ==
           "unknown command `install`: write one of run, check, status, audit, discover, drill, "
-          "report, replay, record, ok-to-stop, maintenance, test-alert, runbook, rules, version");
+          "report, replay, record, ok-to-stop, roll, maintenance, test-alert, runbook, rules, "
+          "version");
     CHECK(error_of({"--confg.file=a"}) == "unknown flag --confg.file: did you mean --config.file?");
     CHECK(error_of({"--kafka"}) == "unknown flag --kafka: see --help");
     CHECK(error_of({"--log=debug"}).find("unknown flag --log") == 0);
