@@ -201,7 +201,10 @@ std::string Downtime::compare_with_model() {
         // After a restart, the agent must detect the outage again.
         const auto detections =
             down.periods == 0 ? 0 : std::max(down.periods, 1 + world_.agent.restarts);
-        if (abs(broken - down.time) > detections * detected_within[i])
+        // The failover of a leader in a window is booked as maintenance.
+        const auto planned = reported.parts[i].times[PartState::maintenance];
+        const auto error = detections * detected_within[i];
+        if (broken > down.time + error || broken + planned < down.time - error)
             report_.complain(world_.now, "wrong downtime: " + text);
     }
     std::vector<std::string> texts;
