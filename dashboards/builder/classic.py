@@ -4,7 +4,8 @@ from typing import Any
 from .frame import annotations, links, variables
 from .model import (Color, Column, Dashboard, Lines, Link, Panel, Query, Section, Stat, State, Step,
                     Table, Timeline)
-from .states import UNKNOWN
+from .promql import worst_of_step
+from .states import UNKNOWN, YES
 
 Json = dict[str, Any]
 
@@ -74,7 +75,7 @@ def _panel(panel: Panel, number: int, position: Json) -> Json:
         "description": panel.description,
         "datasource": DATASOURCE,
         "gridPos": position,
-        "targets": [_target(query, chr(ord("A") + place), now, isinstance(panel, Table))
+        "targets": [_target(panel, query, chr(ord("A") + place), now)
                     for place, query in enumerate(panel.queries)],
         "fieldConfig": {"defaults": _defaults(panel), "overrides": []},
         "options": _options(panel),
@@ -87,10 +88,18 @@ def _panel(panel: Panel, number: int, position: Json) -> Json:
     return document
 
 
-def _target(query: Query, name: str, now: bool, table: bool) -> Json:
-    return {"refId": name, "datasource": DATASOURCE, "editorMode": "code", "expr": query.expression,
+def _expression(panel: Panel, query: Query) -> str:
+    # A timeline of leaders has no bad state. With all leaders of a step, each failover would look like two leaders.
+    if not isinstance(panel, Timeline) or not any(state.color in (Color.RED, Color.ORANGE) for state in panel.states):
+        return query.expression
+    is_lower_worse = panel.states == YES or bool(panel.steps)
+    return worst_of_step("min" if is_lower_worse else "max", query.expression)
+
+
+def _target(panel: Panel, query: Query, name: str, now: bool) -> Json:
+    return {"refId": name, "datasource": DATASOURCE, "editorMode": "code", "expr": _expression(panel, query),
             "legendFormat": query.legend or "__auto", "instant": now, "range": not now,
-            "format": "table" if table else "time_series"}
+            "format": "table" if isinstance(panel, Table) else "time_series"}
 
 
 def _defaults(panel: Panel) -> Json:

@@ -3,6 +3,8 @@ from .model import Lines, Section, Unit
 from .promql import of_cluster, over
 from .shared import trend
 
+FARTHEST_SECONDS = 90 * 86400
+
 
 def panel(title: str, description: str, worst: str, metric: str, label: str, unit: Unit = Unit.NUMBER) -> Lines:
     return trend(title, description, over(worst, of_cluster(metric), label), "{{" + label + "}}", unit, width=8, height=7)
@@ -11,6 +13,9 @@ def panel(title: str, description: str, worst: str, metric: str, label: str, uni
 def data() -> Section:
     counted = over("max", of_cluster("druid_ha_segments_counted_timestamp_seconds"), "druid_cluster")
     used, capacity = (over("max", of_cluster(f"druid_ha_tier_{name}_bytes"), "druid_tier") for name in ("used", "capacity"))
+    growth = over("max", f"deriv({of_cluster('druid_ha_tier_used_bytes')}[1d])", "druid_tier")
+    # A tier that does not grow gets the longest time, because a gap would mean that nothing is known.
+    until_full = f"clamp(({capacity} - {used}) / clamp_min({growth}, 0.001), 0, {FARTHEST_SECONDS})"
     return Section("Segments and Historicals", (
         panel("Loaded segments", "Share of the used segments that a server has. Rules without replicas lower it, too.",
               "min", "druid_ha_segments_loaded_ratio", "datasource", Unit.RATIO),
@@ -26,4 +31,6 @@ def data() -> Section:
         trend("How full each tier is", "At 90 %, TierFull fires.", f"{used} / {capacity}", "{{druid_tier}}", Unit.RATIO, height=7),
         trend("Room that is lacking to heal", "For the replicas of the largest Historical of a tier. Above 0, NoRoomToHeal fires.",
               over("max", of_cluster("druid_ha_tier_lacking_bytes"), "druid_tier"), "{{druid_tier}}", Unit.BYTES, height=7),
+        trend("Time until each tier is full", "If it grows as in the last day. The highest value is 90 days: later, or never.",
+              until_full, "{{druid_tier}}", Unit.SECONDS, width=24, height=7),
     ))

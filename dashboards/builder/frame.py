@@ -1,7 +1,7 @@
 """The parts that all dashboards share: variables, links and annotations."""
 from typing import Any
 
-from .promql import AGENTS, of_agents, of_cluster, over, per_second
+from .promql import AGENTS, of_agents, of_cluster, over, per_second, worst_of_step
 
 Json = dict[str, Any]
 
@@ -60,7 +60,7 @@ def _changed() -> str:
 
 def annotations() -> list[Json]:
     changes = per_second(of_cluster("druid_ha_leader_changes_total"))
-    critical = of_cluster("druid_ha_alerts", severity="critical", state="firing")
+    critical = worst_of_step("max", of_cluster("druid_ha_alerts", severity="critical", state="firing"))
     return [_annotation("Leader changes", "blue", over("max", changes, "tier") + " > 0",
                         "{{tier}}: another node leads"),
             _annotation("Critical alerts", "red", over("max", critical, "severity") + " > 0",

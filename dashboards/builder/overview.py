@@ -126,8 +126,9 @@ def course() -> Section:
                  description="Each violation from its first evidence to the proof of its end. The "
                              "row \"not all was checked\" shows when something was unknown.",
                  queries=(Query(violated, "{{tier}} {{invariant}} {{node}}"),
-                          Query(f"2 * max({UNKNOWN} or {UNWATCHED})", "not all was checked")),
-                 states=TROUBLES, height=10),
+                          # Grafana shows an error in a timeline without any series, so this one always exists.
+                          Query(f"2 * max({UNKNOWN} or {UNWATCHED}) or on () vector(0)", "not all was checked")),
+                 states=(State(0, "all was checked", Color.GREEN), *TROUBLES), height=10),
         leading("~.+", 10, title="Who led, and when"),
         Lines(title="Alerts that fire", description="Alerts of the agent, by severity.",
               queries=(Query(alerts, "{{severity}}"),), unit=Unit.NUMBER, decimals=0,

@@ -2,6 +2,8 @@
 
 Several agents may watch one cluster. So each query says which of their values it takes, with `over`.
 """
+import re
+
 from .model import State
 from .states import UNKNOWN
 
@@ -34,6 +36,12 @@ def over(aggregation: str, expression: str, *by: str) -> str:
 
 def per_second(counter: str) -> str:
     return f"rate({counter}[$__rate_interval])"
+
+
+def worst_of_step(aggregation: str, expression: str) -> str:
+    """Grafana takes one sample for each step, which is about 20 minutes in a range of 30 days. This takes the worst sample of the step.
+    A step that is shorter than the scrape interval may have no sample, and then gets the last one."""
+    return re.sub(r"\w+\{[^}]*\}", lambda found: f"({aggregation}_over_time({found[0]}[$__interval]) or {found[0]})", expression)
 
 
 def in_range(counter: str) -> str:

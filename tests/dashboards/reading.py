@@ -63,7 +63,7 @@ def tile(panel, value=None):
 
 def substituted(expression, **variables):
     """`variables` as a person chose them; job and instance are All, if they are not among them."""
-    values = {"job": ".+", "instance": ".+", **variables}
+    values = {"job": ".+", "instance": ".+", "__interval": "15s", **variables}
     if shown := values.get("__range"):
         values["__range_s"] = int(shown[:-1]) * {"s": 1, "m": 60, "h": 3600}[shown[-1]]
     return re.sub(r"\$([a-z_]\w*)", lambda found: str(values[found[1]]), expression)

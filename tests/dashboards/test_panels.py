@@ -164,6 +164,32 @@ class Panels(unittest.TestCase):
             {"expr": substituted(target["expr"], **CLUSTER | {"instance": ".+"}), "eval_time": "1m",
              "exp_samples": [{"labels": '{node="h2:8083",tier="historical"}', "value": 3.1}]}]}])
 
+    def test_a_fault_of_one_minute_is_seen_in_a_step_of_twenty(self):
+        (critical,) = [each for each in dashboards()["overview"]["annotations"]["list"] if each["name"] == "Critical alerts"]
+        cases = ((panel("overview", "What was violated, and when")["targets"][0], "druid_ha_invariant", "0x5 1 0x20",
+                  {"state": "violated", "tier": "broker"}, '{tier="broker"}', 1),
+                 (panel("overview", "Spare nodes over time")["targets"][0], "druid_ha_headroom", "1x5 -1 1x20",
+                  {"tier": "broker"}, '{tier="broker"}', -1),
+                 (critical, "druid_ha_alerts", "0x5 1 0x20", {"state": "firing", "severity": "critical"}, '{severity="critical"}', 1))
+        self.assert_promtool_passes([
+            {"interval": "1m", "input_series": [series(metric, 0, **labels) | {"values": values}], "promql_expr_test": [
+                {"expr": substituted(query["expr"], **CLUSTER, __interval="20m"), "eval_time": "20m",
+                 "exp_samples": [{"labels": row, "value": worst}]}]}
+            for query, metric, values, labels, row, worst in cases])
+
+    def test_the_timeline_of_violations_has_a_row_in_a_healthy_cluster(self):
+        checked = {"targets": panel("overview", "What was violated, and when")["targets"][1:]}
+        self.assert_values(checked, [([series("druid_ha_watch_complete", 1)], 0), ([], 2)])
+
+    def test_a_tier_is_full_when_its_growth_has_used_its_room(self):
+        (target,) = panel("tiers", "Time until each tier is full")["targets"]
+        self.assert_promtool_passes([
+            {"interval": "1m", "input_series": [series("druid_ha_tier_capacity_bytes", 10**9, druid_tier="hot"),
+                                                series("druid_ha_tier_used_bytes", used, druid_tier="hot")],
+             "promql_expr_test": [{"expr": f"round({substituted(target['expr'], **CLUSTER)})", "eval_time": "2m",
+                                   "exp_samples": [{"labels": '{druid_tier="hot"}', "value": seconds}]}]}
+            for used, seconds in (("0+100000000", 480), ("500+0", 90 * 86400), ("500-100", 90 * 86400))])
+
     def test_a_change_gets_one_mark(self):
         (expression,) = {each["expr"] for dashboard in dashboards().values() for each in dashboard["annotations"]["list"]
                          if each["name"] == "Changes"}
