@@ -56,7 +56,7 @@ function lookUp() {
 }
 
 updates.addEventListener("shown", draw);
-window.addEventListener("popstate", () => { chooseByHash(); lookUp(); });
+window.addEventListener("popstate", chooseByHash);
 chooseByHash();
 follow(() => {
   drawLiveness();

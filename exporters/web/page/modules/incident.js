@@ -6,7 +6,7 @@ import {clock, clockTime, setTime} from "./time.js";
 import {incidentTitle} from "./names.js";
 import {apiPath} from "./api.js";
 import {addressOf} from "./address.js";
-import {alertsOf, currentCluster, faultsOf} from "./state.js";
+import {alertsOf, currentCluster, faultsOf, shown} from "./state.js";
 import {firstStepOf, titleOf, worstFault} from "./alerts.js";
 import {Lookup} from "./lookup.js";
 
@@ -17,8 +17,11 @@ const newest = new Lookup(() => drawIncident(currentCluster()));
 
 export function incidentShown() {
   const incident = newest.found?.incidents[0];
-  const isOver = incident?.ended && (clock.past === null || Date.parse(incident.ended) < clock.past);
-  return isOver ? undefined : incident;
+  if (!incident) return undefined;
+  // The incident comes in an answer of its own, which may be newer than the document.
+  const hasBegun = Date.parse(incident.began) <= Date.parse(shown.taken);
+  const isOver = incident.ended && (clock.past === null || Date.parse(incident.ended) < clock.past);
+  return hasBegun && !isOver ? incident : undefined;
 }
 
 export function followIncident(cluster) {
@@ -34,6 +37,7 @@ function lossOf({impact}, {parts}, worst) {
   const lost = impact.filter((each) => parts[each.part] === "broken").map((each) => each.text);
   if (lost.length) return [...new Set(lost)].join(" ");
   if (impact.length === 0) return "It is not known what users lose.";
+  if (worst?.severity === "critical") return "It is not known yet what users lose.";
   return impact.every((each) => parts[each.part] === "proved")
     ? "An outage is over. Its incident ends if that lasts." : "It is not known yet whether the outage is over.";
 }

@@ -1,7 +1,7 @@
 // Follows the agent: reads the document after each change that the event stream reports, and knows when the page is stale.
 
 import {clock} from "./time.js";
-import {readDocument} from "./api.js";
+import {LoginRefused, readDocument} from "./api.js";
 import {showLatest} from "./state.js";
 
 const READ_PAUSE_MS = 1000;     // in an outage, there are up to 20 changes a second
@@ -11,12 +11,14 @@ const HIDDEN_STALE_AFTER_MS = 120000;
 const STANDSTILL_MS = 30000;    // pulses without a newer snapshot: the agent watches no more
 
 let isConnected = true;   // until a request fails
+let isRefused = false;    // whether the agent refused the login of the last request
 let stream = null;        // null while the tab is hidden
 let listeningSince = 0;   // performance.now() when the stream was opened or closed
 
 export function whyStale() {
   const silence = performance.now() - Math.max(clock.heardAt, listeningSince);
   if (!clock.heardAt) return "";
+  if (isRefused) return "The agent refuses the login. Reload the page, and log in again.";
   if (!isConnected) return "The connection to the agent is lost.";
   if (silence > (stream ? STALE_AFTER_MS : HIDDEN_STALE_AFTER_MS)) {
     return "No new data comes from the agent.";
@@ -44,7 +46,8 @@ function renew() {
 async function read() {
   isReading = true;
   const newest = changes;
-  const doc = await readDocument().catch(() => null);
+  const {doc = null, error} = await readDocument().then((doc) => ({doc}), (error) => ({error}));
+  isRefused = error instanceof LoginRefused;
   setTimeout(() => {
     isReading = false;
     if (changesShown < changes) read();
@@ -72,7 +75,9 @@ function listen() {
     isConnected = false;
     report();
     // The browser opens an ended stream again, but not one that was refused.
-    if (stream.readyState === EventSource.CLOSED) setTimeout(listen, 2000);
+    if (stream.readyState !== EventSource.CLOSED) return;
+    setTimeout(listen, 2000);
+    renew();  // a stream does not tell why it was refused
   };
 }
 

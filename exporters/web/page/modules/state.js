@@ -24,21 +24,36 @@ export function showPast(doc) {
   redraw();
 }
 
-export function clusterRank(cluster) {
-  return cluster.stands === false ? 0 : cluster.stands === null ? 1 : 2;
+const STANDINGS = ["broken", "unknown", "warning", "healthy"];  // the worst first
+
+/** The clusters of a document, the worst first, each as {cluster, standing}. */
+export function worstFirst({clusters, alerts}) {
+  const warned = new Set(alerts.filter((each) => each.state === "firing" && SEVERITIES.includes(each.severity))
+    .filter((each) => isFault(each) && !each.in_maintenance).map((each) => each.druid_cluster));
+  const standingOf = ({name, stands}) => stands === false ? "broken" : stands === null ? "unknown" : warned.has(name) ? "warning" : "healthy";
+  return clusters.map((cluster) => ({cluster, standing: standingOf(cluster)}))
+    .sort((a, b) => STANDINGS.indexOf(a.standing) - STANDINGS.indexOf(b.standing));
 }
 
-export const worstFirst = (clusters) => [...clusters].sort((a, b) => clusterRank(a) - clusterRank(b));
-
 /** The one that was asked for; else the one that is worst off. */
-export function currentCluster({clusters} = shown) {
-  return clusters.find((each) => each.name === chosen) || worstFirst(clusters)[0];
+export function currentCluster(doc = shown) {
+  return doc.clusters.find((each) => each.name === chosen) || worstFirst(doc)[0]?.cluster;
+}
+
+/** The name in the address, if the document has no such cluster. */
+export const missingCluster = () => shown.clusters.some((each) => each.name === chosen) ? null : chosen;
+
+function nameInHash() {
+  try {
+    return decodeURIComponent(location.hash.slice(1));
+  } catch {
+    return location.hash.slice(1);  // typed with a bare %
+  }
 }
 
 export function chooseByHash() {
-  if (location.hash === "#wrong") return;  // a place on the page, no cluster
-  chosen = decodeURIComponent(location.hash.slice(1)) || null;
-  if (shown && shown.clusters.some((each) => each.name === chosen)) redraw();
+  if (location.hash !== "#wrong") chosen = nameInHash() || null;  // that is a place on the page, no cluster
+  if (shown) redraw();
 }
 
 /** Whether the alert is about something that is wrong now. One that is only kept open is not. */

@@ -1,18 +1,21 @@
 // The top of the page: the list of clusters, the verdict, the tab, and whether all of this is still true.
 
-import {byId, element, part, reconcile, setShape, setText, shape} from "./elements.js";
+import {byId, element, part, reconcile, setShape, setText, shape, showText} from "./elements.js";
 import {ageing, clock, clockTime, duration} from "./time.js";
 import {alertKey} from "./names.js";
-import {clusterRank, currentCluster, latest, shown, worstFirst} from "./state.js";
+import {currentCluster, latest, missingCluster, shown, worstFirst} from "./state.js";
 import {worstFault} from "./alerts.js";
 import {isStale, whyStale} from "./live.js";
 
-const CLUSTER_MARKS = [["cross", "not healthy", "var(--bad)"],
-                       ["unknown", "not known", "var(--quiet)"],
-                       ["check", "healthy", "var(--good)"]];
+const CLUSTER_MARKS = {
+  broken: ["cross", "not healthy", "var(--bad)"], unknown: ["unknown", "not known", "var(--quiet)"],
+  warning: ["warning", "has a warning", "var(--weak)"], healthy: ["check", "healthy", "var(--good)"],
+};
 
 export function drawClusters() {
   const current = currentCluster();
+  const missing = current && missingCluster();
+  showText(byId("no-cluster"), missing && `No cluster is called "${missing}". You see ${current.name}.`);
   const make = () => {
     const item = element("li");
     const link = element("a");
@@ -20,9 +23,9 @@ export function drawClusters() {
     item.append(link);
     return item;
   };
-  reconcile(byId("clusters"), worstFirst(shown.clusters), (each) => each.name, make, (item, each) => {
+  reconcile(byId("clusters"), worstFirst(shown), (each) => each.cluster.name, make, (item, {cluster: each, standing}) => {
     const link = item.firstChild;
-    const [mark, word, colour] = CLUSTER_MARKS[isStale() ? 1 : clusterRank(each)];
+    const [mark, word, colour] = CLUSTER_MARKS[isStale() ? "unknown" : standing];
     link.href = `#${encodeURIComponent(each.name)}`;
     setShape(link.firstChild, mark);
     link.firstChild.style.color = colour;
@@ -108,6 +111,8 @@ export function drawLiveness() {
     const since = clock.taken;
     setText(stale, `Stale since ${clockTime(since)}. ${why} What you see may no longer be true.`);
     setText(byId("live"), `stale, ${duration(clock.now() - since)} old`);
+  } else if (clock.past !== null) {
+    setText(byId("live"), "a past moment");
   } else if (clock.heardAt) {
     setText(byId("live"), `live, ${duration(performance.now() - clock.heardAt)} ago`);
   }
