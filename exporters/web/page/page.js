@@ -40,7 +40,6 @@ function draw() {
   drawDataSources(cluster);
   drawUnchecked(cluster);
   redrawTimeline();
-  followNode();
   announce(cluster, alerts);
 }
 
@@ -51,6 +50,7 @@ function lookUp() {
   followMoment();
   followIncident(cluster);
   followReport();
+  followNode();
   followHistory();
   followMonth(cluster);
 }

@@ -1,4 +1,5 @@
-// What the page's URL names besides the cluster: `?incident=ID`, or a past moment as `?at=TIME`.
+// What the page's URL names besides the cluster: `?incident=ID`, a past moment as `?at=TIME`, and an open node as `?node=NAME`.
+// A node from the picture of an incident has its own moment, `node_at`.
 
 import {currentCluster} from "./state.js";
 
@@ -19,12 +20,16 @@ export function remember(name, value) {
   history.pushState(null, "", addressOf({at: named("at"), incident: named("incident"), [name]: value}));
 }
 
-// A link with the class `inside` does not load the page again. The modules follow it as they follow the Back button.
+/** Does not load the page again. The modules follow the address as they follow the Back button. */
+export function go(address) {
+  history.pushState(null, "", address);
+  dispatchEvent(new Event("popstate"));
+}
+
 document.addEventListener("click", (event) => {
   const link = event.target.closest("a.inside");
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
-  history.pushState(null, "", link.href);
-  dispatchEvent(new Event("popstate"));
+  go(link.href);
   if (!named("incident")) scrollTo(0, 0);
 });

@@ -2,45 +2,51 @@
 // It can be copied as text for a ticket.
 
 import {byId, element, inWords, part, reconcile, setLines, setShape, setText, shape, showText} from "./elements.js";
-import {ago, clockTime, setTime, utc} from "./time.js";
+import {ago, clock, clockTime, setTime, utc} from "./time.js";
 import {TIERS} from "./names.js";
 import {asOf} from "./api.js";
+import {addressOf, go, named, remember} from "./address.js";
+import {alertsOf, currentCluster, isFault} from "./state.js";
+import {whyStale} from "./live.js";
+import {Lookup} from "./lookup.js";
 import {drawWindowOfNode} from "./window.js";
 
 const NODE_RENEWED_MS = 2000;
 
-const nodeShown = {cluster: "", node: "", at: null, document: null, fetchedAt: -Infinity};
+const detail = new Lookup(followNode, NODE_RENEWED_MS);
 
-async function fetchNode() {
-  nodeShown.fetchedAt = performance.now();
-  const {cluster, node} = nodeShown;
-  const path = `api/v1/clusters/${encodeURIComponent(cluster)}/nodes/${encodeURIComponent(node)}`;
-  const answer = await fetch(path + asOf(nodeShown.at), {cache: "no-store"});
-  const found = await answer.json();
-  if (node !== nodeShown.node || !byId("node").open) return;
-  nodeShown.document = answer.ok ? found : null;
-  drawNodeDetail(answer.ok ? "" : "The agent does not watch this node now.");
+/** The node that the address names, as {cluster, node, at}. `at` is a past moment, or null. */
+function nodeInAddress() {
+  const [cluster, node] = [currentCluster(), named("node")];
+  return cluster && node ? {cluster, node, at: Date.parse(named("node_at")) || clock.past} : null;
 }
 
-function renewNode() {
-  if (!byId("node").open) return;
-  fetchNode().catch(() => drawNodeDetail("The agent does not answer. These are its last data."));
-}
-
-/** Called with each document of the page. */
+/** Opens, renews or closes the dialog, as the address says. Call it often. */
 export function followNode() {
-  if (byId("node").open && performance.now() - nodeShown.fetchedAt > NODE_RENEWED_MS) renewNode();
+  const wanted = nodeInAddress();
+  if (!wanted) {
+    detail.forget();
+    drawWindowOfNode(null);
+    return byId("node").close();
+  }
+  const {cluster, node, at} = wanted;
+  const path = `api/v1/clusters/${encodeURIComponent(cluster.name)}/nodes/${encodeURIComponent(node)}${asOf(at)}`;
+  detail.follow({subject: path, path, maxAgeMs: at === null ? NODE_RENEWED_MS : Infinity});
+  drawNodeDetail(wanted);
+  if (byId("node").open) return;
+  setText(byId("copied"), "");
+  byId("node").showModal();
 }
 
 /** `at` is a past moment, or null. */
 export function openNode(cluster, node, at = null) {
-  if (nodeShown.node !== node || nodeShown.cluster !== cluster || nodeShown.at !== at) nodeShown.document = null;
-  Object.assign(nodeShown, {cluster, node, at});
-  setText(byId("node-title"), `${node} of ${cluster}`);
-  setText(byId("copied"), "");
-  drawNodeDetail("");
-  byId("node").showModal();
-  renewNode();
+  const ownMoment = at === null || at === clock.past ? null : new Date(at).toISOString();
+  go(addressOf({at: named("at"), incident: named("incident"), node, node_at: ownMoment}, cluster));
+}
+
+function close() {
+  remember("node", null);
+  followNode();
 }
 
 /** Of a question that was not asked yet, that failed, that was answered. */
@@ -101,19 +107,41 @@ function drawProcess(process) {
   setLines(byId("node-differences"), process?.differences ?? []);
 }
 
-function drawNodeDetail(trouble) {
+/** Why the dialog may not be true; empty if it is. */
+function troubleOf(at) {
+  if (at === null && whyStale()) return `${whyStale()} What you see may no longer be true.`;
+  if (detail.status === 404 && at === null) return "The agent does not watch this node now.";
+  return detail.error && `This node can't be read: ${detail.error}.`;
+}
+
+/** A node can pass all its own checks and still be red, for example if queries fail on it. */
+function whyRed({cluster, node, at}) {
+  if (at !== clock.past || !cluster.picture.culprits.some((each) => each.node === node)) return [];
+  const its = alertsOf(cluster).filter((each) => isFault(each) && (each.node === node || each.nodes?.includes(node)));
+  return [...new Set(its.map((each) => each.description))];
+}
+
+function drawNodeDetail(wanted) {
+  const {cluster, node, at} = wanted;
+  const trouble = troubleOf(at);
+  const found = detail.status === 404 ? null : detail.found;
+  const present = at === null && !trouble ? found : null;  // only that can give advice
+  setText(byId("node-title"), `${node} of ${cluster.name}`);
   setText(byId("node-trouble"), trouble);
-  setText(byId("node-stop"), trouble ? "" : nodeShown.document?.ok_to_stop_text ?? "");
-  drawProcess(nodeShown.document?.process);
-  drawWindowOfNode(nodeShown.at === null ? nodeShown.document : null);
-  reconcile(byId("questions"), nodeShown.document?.questions ?? [],
-            (each) => `${each.tier} ${each.question}`, makeQuestion, drawQuestion);
+  showText(byId("node-moment"), at !== null && `You see what was known at ${clockTime(at)}.`);
+  const reasons = whyRed(wanted);
+  byId("node-repair").hidden = reasons.length === 0;
+  setLines(byId("node-reasons"), reasons);
+  setText(byId("node-stop"), present?.ok_to_stop_text ?? "");
+  byId("copy").disabled = !detail.found;
+  drawProcess(found?.process);
+  drawWindowOfNode(present);
+  reconcile(byId("questions"), found?.questions ?? [], (each) => `${each.tier} ${each.question}`, makeQuestion, drawQuestion);
 }
 
 /** What goes into a ticket: plain lines, times in UTC. */
 function nodeText() {
-  const {document: found} = nodeShown;
-  if (!found) return "";
+  const {found} = detail;
   const taken = utc(Date.parse(found.taken));
   const lines = [`${found.node} of ${found.cluster}, as ${found.agent} saw it at ${taken}`];
   if (found.process) {
@@ -151,4 +179,5 @@ async function copyNode() {
 }
 
 byId("copy").addEventListener("click", copyNode);
-byId("close").addEventListener("click", () => byId("node").close());
+byId("close").addEventListener("click", close);
+byId("node").addEventListener("cancel", close);

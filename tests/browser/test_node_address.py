@@ -1,0 +1,88 @@
+"""A node's dialog follows the address, and gives advice only for a present that the agent knows."""
+import random
+import unittest
+
+from stand_in import await_text, open_node, page_with
+from test_one_moment import TWO, WATCH
+
+# isort: split
+from lab import wait  # found because chromium.py has added tests/lab to sys.path
+
+PAST = "?at=2026-01-01T10:00:00Z"
+
+
+class Dialog(unittest.TestCase):
+    def test_outlasts_a_reload_and_is_closed_by_back(self):
+        with page_with(TWO) as (page, _):
+            open_node(page, "b2:8082")
+            page.page.reload()
+            await_text(page, "#node-stop", "you may stop b2:8082 of search")
+            page.page.go_back()
+            page.wait("!document.querySelector('#node').open")
+
+    def test_is_left_by_escape_and_gives_the_focus_back(self):
+        with page_with(TWO) as (page, _):
+            open_node(page, "b2:8082")
+            page.press("Escape")
+            page.wait("location.search === '' && document.activeElement.title === 'b2:8082'")
+
+    def test_of_the_past_has_its_time_and_no_advice(self):
+        with page_with(TWO, address=PAST) as (page, _):
+            await_text(page, "#past", "You see what was known")
+            open_node(page, "b2:8082")
+            self.assertIn("11:00:00", page.text("#node"))
+            self.assertNotIn("you may stop", page.text("#node"))
+            await_text(page, "#live", "a past moment")
+
+    def test_withdraws_its_yes_if_the_agent_is_gone(self):
+        with page_with(TWO) as (page, agent):
+            open_node(page, "b2:8082")
+            agent.is_gone = True
+            await_text(page, "#node-trouble", "The connection to the agent is lost.")
+            self.assertEqual(page.text("#node-stop"), "")
+            self.assertFalse(page.page.is_visible("#window-form"))
+
+    def test_of_a_red_node_says_why(self):
+        with page_with(TWO) as (page, _):
+            open_node(page, "b1:8082")
+            self.assertIn("search got HTTP 500: <b>no</b>.", page.text("#node"))
+
+    def test_without_data_can_not_be_copied(self):
+        with page_with(TWO) as (page, _):
+            page.page.route("**/nodes/*", lambda route: route.fulfill(status=404, json={"error": "no such node"}))
+            page.click("#picture [title='b1:8082']")
+            await_text(page, "#node-trouble", "does not watch")
+            self.assertTrue(page.page.is_disabled("#copy"))
+
+
+class UnreliableAgent(unittest.TestCase):
+    STEPS = ("document.querySelector('#clusters a:not([aria-current])')?.click()",
+             "document.querySelector('#picture button.node')?.click()",
+             "document.querySelector('#close').click()",
+             f"import('./modules/address.js').then((address) => address.go('{PAST}' + location.hash))")
+
+    def test_late_and_lost_answers_never_mix_the_screen(self):
+        person, network = random.Random(1), random.Random(2)
+        with page_with(TWO) as (page, agent):
+            def disturb(_):
+                wait.let_pass(network.choice((0, 0, 0.05, 0.3)))
+                agent.faults["search"] = network.choice((None, "critical"))
+                agent.publish()
+                return network.random() > 0.1
+
+            page.context.add_init_script(WATCH)
+            agent.before_answer = disturb
+            for _ in range(4):
+                page.page.reload()
+                page.wait("!document.body.classList.contains('waiting')", 30)
+                page.run("history.pushState(null, '', location.href)")  # so that Back never leaves the page
+                for step in person.choices(self.STEPS, k=5):
+                    page.run(step)
+                    wait.let_pass(person.choice((0, 0.05, 0.3)))
+                page.page.go_back()
+            page.wait("Number(sessionStorage.screens) > 20")
+            self.assertIsNone(page.run("sessionStorage.mixed"))
+
+
+if __name__ == "__main__":
+    unittest.main()
