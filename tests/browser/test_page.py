@@ -138,8 +138,8 @@ class Picture(unittest.TestCase):
     def test_a_maintenance_window_has_its_author_and_its_reason_as_text(self):
         with page_of("maintenance") as (page, _):
             self.assertRegex(page.text("#windows"),
-                             r"^Maintenance of all alerts with tier=broker until .+, set by alice: <b>new</b> disks$")
-            page.wait("document.querySelector('#window-words').textContent === '1 window'")
+                             r"^Maintenance of all alerts with tier=broker until .+, set by alice: <b>new</b> disks End$")
+            page.wait("document.querySelector('#window-count').textContent === '1 window'")
 
 
 class WhatIsWrong(unittest.TestCase):

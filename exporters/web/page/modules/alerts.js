@@ -80,9 +80,9 @@ function drawSince(time, alert) {
 }
 
 function phaseOf(alert) {
+  if (alert.in_maintenance) return "in maintenance: not sent";
   const restartEnds = alert.restart_awaited_until;
-  if (restartEnds) return `normal restart: not sent before ${clockTime(Date.parse(restartEnds))}`;
-  return alert.in_maintenance ? "in maintenance: not sent" : PHASES[alert.state];
+  return restartEnds ? `normal restart: not sent before ${clockTime(Date.parse(restartEnds))}` : PHASES[alert.state];
 }
 
 /** Leaves out the lines that the alerts `above` it have. */

@@ -57,21 +57,6 @@ export function drawVerdict(cluster, alerts) {
   byId("glance").hidden = !isCalm || clock.past !== null;
 }
 
-export function drawWindows({windows}) {
-  byId("windows").hidden = windows.length === 0;
-  const make = () => {
-    const item = element("li");
-    item.append(shape("paused"), element("b"), element("span", "detail"));
-    return item;
-  };
-  reconcile(byId("windows"), windows, (each) => each.id, make, (item, each) => {
-    setText(item.querySelector("b"), `Maintenance of ${each.title}`);
-    const author = each.set_by ? `by ${each.set_by}` : "in the configuration";
-    setText(part(item, "detail"),
-            ` until ${clockTime(Date.parse(each.to))}, set ${author}${each.reason && `: ${each.reason}`}`);
-  });
-}
-
 /** Title and icon tell how the cluster is now, also while the page shows a past moment. */
 export function drawTab() {
   const cluster = currentCluster(latest);

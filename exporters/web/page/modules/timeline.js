@@ -180,7 +180,7 @@ function drawWindowLane(spans, view) {
   byId("window-lane").hidden = count === 0;
   drawSpans(byId("window-track"), spans.map(
     (each) => ({...each, kind: "band leader0", text: each.title, title: each.text})), view);
-  setText(byId("window-words"), count === 1 ? "1 window" : `${count} windows`);
+  setText(byId("window-count"), count === 1 ? "1 window" : `${count} windows`);
 }
 
 const hourAndMinute = (ms) => new Date(ms).toLocaleTimeString(
