@@ -18,6 +18,7 @@ import {drawIncident, followIncident} from "./modules/incident.js";
 import {followMonth} from "./modules/month.js";
 import {followReport} from "./modules/report.js";
 import {followMoment} from "./modules/past.js";
+import {keepFocus} from "./modules/focus.js";
 import "./modules/theme.js";
 
 function draw() {
@@ -42,6 +43,7 @@ function draw() {
   drawUnchecked(cluster);
   redrawTimeline();
   announce(cluster, alerts);
+  keepFocus();
 }
 
 /** Reads what the document lacks. Each module knows whether that is due. */
@@ -63,4 +65,4 @@ follow(() => {
   drawLiveness();
   if (!latest) setText(byId("sentence"), "The agent has no data yet.");
 });
-setInterval(() => { refreshAges(); drawLiveness(); lookUp(); }, 500);
+setInterval(() => { refreshAges(); drawLiveness(); lookUp(); keepFocus(); }, 500);

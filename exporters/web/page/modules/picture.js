@@ -12,7 +12,10 @@ const CONNECTIONS = {
 };
 
 const MOST_UNFOLDED = 5;  // nodes of a group
+const MOST_UNFILTERED = 10;
 const LONG_NAME = 24;     // characters; in Kubernetes, a name would take five lines
+
+const NATURAL_ORDER = new Intl.Collator("en", {numeric: true});  // broker9 before broker10
 
 /** Leaves out the domain of a long name, if the rest belongs to one node only. */
 function shortNames(nodes) {
@@ -55,7 +58,8 @@ function makeGroup({name}) {
   head.append(element("h3"), element("span", "room"));
   const fold = element("button", "fold");
   fold.type = "button";
-  group.append(head, element("p", "trouble"), element("ul", "nodes"), fold, element("ul", "lines"));
+  const filter = Object.assign(element("input", "filter"), {type: "search", placeholder: "Find", ariaLabel: "Find a node of this group"});
+  group.append(head, element("p", "trouble"), filter, element("ul", "nodes"), fold, element("ul", "lines"));
   if (name in TITLES) group.style.gridArea = name;
   return group;
 }
@@ -71,7 +75,7 @@ function stateOfGroup({nodes, isWatched, isCulprit, trouble}) {
 function drawNodes(box, nodes, onOpen) {
   const rank = (node) => node.isCulprit ? 0 : !isWell(node) ? 1 : node.state === "leading" ? 2 : 3;
   const isLarge = nodes.length > MOST_UNFOLDED;
-  const ordered = isLarge ? nodes.toSorted((a, b) => rank(a) - rank(b)) : nodes;
+  const ordered = isLarge ? nodes.toSorted((a, b) => rank(a) - rank(b) || NATURAL_ORDER.compare(a.node, b.node)) : nodes;
   const first = ordered.filter((node) => rank(node) < 3).slice(0, MOST_UNFOLDED);
   const fold = part(box, "fold");
   const isOpen = fold.getAttribute("aria-expanded") === "true";
@@ -83,8 +87,13 @@ function drawNodes(box, nodes, onOpen) {
     fold.setAttribute("aria-expanded", !isOpen);
     drawNodes(box, nodes, onOpen);
   };
+  const filter = part(box, "filter");
+  filter.hidden = !isOpen || nodes.length <= MOST_UNFILTERED;
+  filter.oninput = () => drawNodes(box, nodes, onOpen);
+  const sought = filter.hidden ? "" : filter.value.trim().toLowerCase();
+  const found = ordered.filter((row) => row.isCulprit || row.node.toLowerCase().includes(sought));
   const nameOf = shortNames(nodes);
-  reconcile(part(box, "nodes"), isLarge && !isOpen ? first : ordered, (row) => row.node, makeNode, (item, row) => {
+  reconcile(part(box, "nodes"), isLarge && !isOpen ? first : found, (row) => row.node, makeNode, (item, row) => {
     drawNode(item.firstChild, row, nameOf(row.node));
     item.firstChild.onclick = row.opens ? () => onOpen(row.opens) : null;
   });
