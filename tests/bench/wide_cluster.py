@@ -1,4 +1,5 @@
 """Measures an agent that watches and records one cluster with 300 Brokers and 1000 Historicals, and what one that leaves costs.
+Fails if `ok-to-stop --plan` or `audit` needs more than 5 s of CPU time.
 
 All processes are stand-ins in this program, each at its own loopback address. ZooKeeper is real.
 """
@@ -8,17 +9,22 @@ import collections
 import functools
 import gzip
 import json
+import os
 import resource
+import subprocess
+import sys
 import threading
 import time
 
 import contest
 from lab import ask, wait
-from lab.agent import Agent
+from lab.agent import Agent, default_binary
+from lab.ok_to_stop import YES
 from lab.place import Lab
 from lab.registration import Registration
 from lab.standin_answers import API, SQL, Process, plain
 from lab.standin_druid import Conversation
+from lab.standin_segments import SEGMENT
 from lab.standin_timeline import QUERY, SOURCES
 from lab.usage import cpu_seconds, peak_bytes
 from lab.zookeeper import Ensemble
@@ -59,7 +65,8 @@ class WideCluster:
                       for block, (kind, count) in enumerate({"master": 2, "broker": brokers, "historical": historicals}.items(), 101)}
         self.requests, self.unreachable = collections.Counter(), set()
         self.facts = {"leader": dict.fromkeys(API, f"http://{self.nodes['master'][0]}"), "properties": {}, "users": {},
-                      "holders": tuple(self.nodes["historical"]), "unreachable": self.unreachable, "requests": self.requests}
+                      "holders": tuple(self.nodes["historical"]), "unreachable": self.unreachable, "requests": self.requests,
+                      "cluster": {kind: [f"http://{node}" for node in self.nodes.get(kind, ())] for kind in ("master", "broker", "router")}}
         self.list_servers()
         self.loop, self.sockets = Loop(), {}  # by node: its listening socket and its connections
         self.loop.run(self.listen(port))
@@ -92,10 +99,13 @@ class WideCluster:
 
     def list_servers(self):
         sizes = {node: 10**12 + sum(node.encode()) for node in self.nodes["historical"]}
-        coordinator = {"servers?simple": [{"host": node, "tier": "_default_tier", "type": "historical", "currSize": size}
+        coordinator = {"servers?simple": [{"host": node, "tier": "_default_tier", "type": "historical", "priority": 0, "currSize": size,
+                                           "maxSize": 4 * size}
                                           for node, size in sizes.items()],
                        "loadstatus": {"events": 100.0}, "loadstatus?simple": {"events": 0},
                        "loadstatus?full": {"_default_tier": {"events": 0}}}
+        for number, node in enumerate(sizes):  # each has five segments in common with the next one
+            coordinator[f"servers/{node}/segments"] = [SEGMENT.format((5 * number + copy) % (5 * len(sizes))) for copy in range(10)]
         rows = [{"server": node, "server_type": kind, "curr_size": sizes.get(node)}
                 for kind in ("broker", "historical") for node in self.nodes[kind]]
         self.facts["answers"] = {"sys.servers": plain(200, json.dumps(rows)),
@@ -119,6 +129,23 @@ def measure(agent, storage, seconds):
     return cpu / took, written
 
 
+def run_command(config, *words):
+    """The exit status, the text and the CPU seconds of one command."""
+    with subprocess.Popen([default_binary(), *words, f"--config.file={config}"], stdout=subprocess.PIPE, text=True) as process:
+        text = process.stdout.read()
+        _, status, usage = os.wait4(process.pid, 0)
+    return os.waitstatus_to_exitcode(status), text, usage.ru_utime + usage.ru_stime
+
+
+def measure_commands(lab, druid):
+    config = lab.root / "commands.yml"
+    config.write_text(json.dumps({"global": {"poll_timeout": "10s"}, "clusters": [druid.described()]}))
+    status, plan, for_plan = run_command(config, "ok-to-stop", "--plan")
+    if status != YES:
+        sys.exit(plan)
+    return {"plan_seconds": for_plan, "audit_seconds": run_command(config, "audit")[2]}
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--brokers", type=int, default=300)
@@ -127,6 +154,7 @@ def main():
     arguments = contest.arguments_of(parser, brokers=5, historicals=20, seconds=1)
     with Lab() as lab:
         druid, storage = WideCluster(lab, arguments.brokers, arguments.historicals), lab.folder("storage")
+        commands = measure_commands(lab, druid)
         agent = Agent(lab, json.dumps({"clusters": [druid.described()], "storage": {"path": str(storage)}})).start().await_ready(60)
         wait.let_pass(arguments.seconds)
         cores, calm = measure(agent, storage, arguments.seconds)
@@ -135,8 +163,11 @@ def main():
         peak = peak_bytes(agent)
         print(f"{arguments.brokers} Brokers, {arguments.historicals} Historicals: {cores:.1%} of a core, {peak / 1e6:.0f} MB at most\n"
               f"  one Historical leaves: {cores_then:.1%} of a core; the recording gets {changed} bytes instead of {calm}\n"
+              f"  CPU time of --plan: {commands['plan_seconds']:.1f} s; of audit: {commands['audit_seconds']:.1f} s\n"
               f"  {agent.clusters()[0]['sentence']}")
-        contest.keep("wide_cluster", arguments, cores=cores, peak_bytes=peak, bytes_for_departure=changed - calm)
+        contest.keep("wide_cluster", arguments, cores=cores, peak_bytes=peak, bytes_for_departure=changed - calm, **commands)
+    if max(commands.values()) > 5:
+        sys.exit("a command needs more than 5 s of CPU time")
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ list(TRANSFORM net REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/net/\\0.cpp")
 set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)
 
 # The rest of the library druidwatch_cli needs the real network.
-set(check first_view gap_text nagios terminal
+set(check first_view gap_text nagios terminal roll/agent_link roll/roll roll/steps
           discover/address discover/conf_folder discover/draft discover/java_properties discover/members
           discover/search discover/tree discover/suggested_limits discover/suggested_queries discover/trial discover/yaml)
 list(TRANSFORM check REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/cli/\\0.cpp")

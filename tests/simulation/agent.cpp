@@ -1,8 +1,13 @@
 #include "simulation/agent.hpp"
 
+#include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
+
 #include "cli/first_view.hpp"
 #include "config/load.hpp"
 #include "exporters/prometheus/probe/probe_request.hpp"
+#include "exporters/web/api/json_parts.hpp"
+#include "stopping/roll_state.hpp"
 #include "stopping/window_request.hpp"
 
 namespace druidwatch::simulation {
@@ -103,6 +108,28 @@ void Agent::accept_loss() {
         if (!stopping::accept_loss({}, agent_, *snapshot()->config, loop_.now().wall))
             network_.world.harm = "the agent does not accept a loss";
     });
+}
+
+net::Task<std::expected<std::string, std::string>> Agent::answer_to_roll(std::string path) {
+    using enum stopping::WindowRequest::Action;
+    const auto route = path.substr(0, path.find('?'));
+    const auto query = path.substr(route.size() + 1);
+    co_await loop_.wheel().sleep_until(loop_.in(100ms));
+    if (route.ends_with("/ok-to-stop"))
+        co_return serialize(
+            json_of(co_await adviser_.advise(stopping::parse_request(query).value())));
+    if (route.ends_with("/roll")) {
+        const auto state = answer_roll(stopping::parse_roll_request(query).value(), agent_.rolls(),
+                                       *snapshot(), loop_.now());
+        co_return serialize(boost::json::value_from(state.value()));
+    }
+    const auto action = route.ends_with("/begin") ? begin : end;
+    const auto request = parse_window_request(query, action).value();
+    const auto windows = action == begin
+                             ? co_await stopping::begin_window(request, adviser_, agent_, loop_)
+                             : end_windows(request, agent_, *snapshot());
+    if (!windows) co_return std::unexpected(windows.error());
+    co_return serialize(boost::json::object{{"windows", exporters::windows_json(*windows)}});
 }
 
 void Agent::probe(const std::string& query, std::function<void(bool)> take) {

@@ -36,6 +36,7 @@ class Agent {
 
     watch::SnapshotPtr snapshot() const { return board_.latest(); }
     const Memory& memory() const { return memory_; }
+    net::Loop& loop() { return loop_; }
 
     /// The name by which the agent knows the server.
     std::string label_of(const Server& server) const;
@@ -49,6 +50,8 @@ class Agent {
     void begin_window(const std::string& query);
     /// As `druidwatch maintenance --accept-loss`.
     void accept_loss();
+    /// Answers a request of `druidwatch roll`, as the web server does.
+    net::Task<std::expected<std::string, std::string>> answer_to_roll(std::string path);
     /// Asks `/probe` with this query. A later step calls `take` with `probe_success`.
     void probe(const std::string& query, std::function<void(bool)> take);
 

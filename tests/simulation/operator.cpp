@@ -49,9 +49,9 @@ Words describe_changes(const watch::ClusterSnapshot& cluster, const Words& alert
 }  // namespace
 
 bool Operator::is_command(const Step& step) {
-    constexpr std::string_view commands[] = {"status",      "picture",     "explain",
-                                             "check",       "ok-to-stop",  "rolling-restart",
-                                             "maintenance", "accept-loss", "changes"};
+    constexpr std::string_view commands[] = {
+        "status",      "picture",     "explain", "check", "ok-to-stop", "rolling-restart",
+        "maintenance", "accept-loss", "changes", "roll",  "windows"};
     return std::ranges::count(commands, step.verb) > 0;
 }
 
@@ -70,6 +70,8 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
             });
     } else if (!agent) {
         tell(command.verb, "the agent does not run", world_.now);
+    } else if (command.verb == "roll") {
+        roll_.emplace(world_, *agent, servers_named(command.words, world_), report_);
     } else if (command.verb == "picture") {
         tell("picture", describe_picture(*agent->snapshot(), !command.words.empty()), world_.now);
     } else if (command.verb == "status") {
@@ -79,6 +81,8 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
             tell("changes", std::move(text), world_.now);
     } else if (command.verb == "maintenance") {
         begin_window(command, *agent);
+    } else if (command.verb == "windows") {
+        tell("windows", fmt::format("{} open", agent->snapshot()->maintenance.size()), world_.now);
     } else if (command.verb == "accept-loss") {
         agent->accept_loss();
     } else {
@@ -95,6 +99,8 @@ void Operator::step(Agent* agent) {
 void Operator::leave_agent() {
     if (waiting_ > std::ssize(checks_))
         throw std::runtime_error("the agent ends before ok-to-stop has its answer");
+    if (roll_ && !roll_->is_over()) throw std::runtime_error("the agent ends before roll does");
+    roll_.reset();
     questions_.clear();
 }
 
@@ -113,7 +119,9 @@ void Operator::explain(const Words& alerts) {
 void Operator::begin_window(const Step& command, Agent& agent) {
     const auto length = command.lasts.value_or(1h);
     auto query = fmt::format("by=alice&reason=upgrade&for={}ms", length.count());
-    for (auto* server : servers_named(command.words, world_)) {
+    auto names = command.words;
+    if (std::erase(names, "--until-back") > 0) query += "&until-back=true";
+    for (auto* server : servers_named(names, world_)) {
         query += "&node=" + agent.label_of(*server);
         server->window_until = world_.now + length;
     }

@@ -3,6 +3,7 @@
 #include <list>
 
 #include "simulation/judge/users.hpp"
+#include "simulation/roll_command.hpp"
 #include "simulation/rolling_restart.hpp"
 #include "simulation/scenario/scenario.hpp"
 
@@ -25,8 +26,13 @@ class Operator {
     void leave_agent();
 
     bool restarts() const { return rolling_restart_.has_value(); }
+    /// When `roll` has last stopped a server.
+    std::optional<Time> last_stop_of_roll() const {
+        return roll_ ? roll_->last_stop() : std::nullopt;
+    }
     bool is_done() const {
-        return waiting_ == 0 && (!rolling_restart_ || rolling_restart_->is_over());
+        return waiting_ == 0 && (!rolling_restart_ || rolling_restart_->is_over()) &&
+               (!roll_ || roll_->is_over());
     }
 
   private:
@@ -39,6 +45,7 @@ class Operator {
     const Alertmanager& alertmanager_;
     Report& report_;
     std::optional<RollingRestart> rolling_restart_;
+    std::optional<RollCommand> roll_;
     std::list<CheckCommand> checks_;
     std::list<net::TaskHandle> questions_;
     int waiting_ = 0;  ///< commands without an answer

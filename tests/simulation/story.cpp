@@ -146,7 +146,7 @@ class Story {
                                        servers.front()->kind != servers.back()->kind);
         const int weight = is_of_agent(step) ? 0 : 1;
         lasting_faults_ += weight;
-        if (weight > 0) changed_at_ = world_.now;
+        if (weight > 0) changed_at_ = last_fault_at_ = world_.now;
         if (end && !step.lasts) {
             if (!ends_at_) ends_at_ = last_step_at_ + usual_rest;
             return;
@@ -268,8 +268,13 @@ class Story {
         if (notifications_) notifications_->check_warnings(now);
         users_.step((does_first_run() && says_healthy(first_)) || says_healthy(second_),
                     changed_at_);
-        if (operator_.restarts() && !users_.lasting_lack().empty())
+        if ((operator_.restarts() || could_roll_know_faults()) && !users_.lasting_lack().empty())
             report_.complain(now, fmt::format("a stop does harm: {}", users_.lasting_lack()));
+    }
+
+    /// Whether all faults are older than the answers on which the last yes for `roll` may rest.
+    bool could_roll_know_faults() const {
+        return operator_.last_stop_of_roll() > last_fault_at_ + 10s;
     }
 
     void note_change(const std::string& name, const Alertmanager::Alert& alert) {
@@ -359,6 +364,7 @@ class Story {
     int lasting_faults_ = 0;
     std::uint64_t version_ = 0;
     Time changed_at_{0};  ///< a fault, an election or an announcement
+    Time last_fault_at_{0};
     Time last_step_at_ = scenario_begins;
     std::optional<Time> ends_at_;  ///< nullopt: when the agent is calm
     Duration works_;

@@ -15,7 +15,7 @@ constexpr milliseconds first_warning_after = 50s;  // group_wait
 constexpr milliseconds next_warning_after = 1min;  // group_interval
 
 std::string group_of(const alerting::Alert& alert) {
-    const auto& [cluster, tier, name, node] = alert.key;
+    const auto& [cluster, tier, name, node, data_source] = alert.key;
     if (name == "HostDown") return name;
     return std::string(
         name_of(tier == Tier::coordinator || tier == Tier::overlord ? Tier::master : tier));

@@ -549,8 +549,9 @@ class Planner {
         insert({{55min}, "status"});  // so that the alerts about failovers end
     }
 
-    /// A process that the cluster can do without may die just before.
-    void add_rolling_restart() {
+    /// A process that the cluster can do without may die just before. Beside `roll`, it may fail in
+    /// other ways, too, and at any time.
+    void add_rolling_restart(bool uses_roll) {
         const auto& setup = world_.setup;
         auto servers = world_.servers;
         // A restart of the primary is a switchover, which the operator must ask for.
@@ -562,8 +563,16 @@ class Planner {
         const auto spare = std::ranges::find_if(servers, [&](const Server* its) {
             return its->index == 1 && (its->kind != Kind::historical || setup.copies > 1);
         });
-        if (random_.one_in(2)) insert({{12s}, "kill", {(*spare)->name}, 1min});
-        insert({{15s}, "rolling-restart", names_of(servers)});
+        if (!uses_roll) {
+            if (random_.one_in(2)) insert({{12s}, "kill", {(*spare)->name}, 1min});
+            return insert({{15s}, "rolling-restart", names_of(servers)});
+        }
+        if (!random_.one_in(4))
+            insert({{draw_time(random_, 12s, 3min)},
+                    random_.one_of(std::array{"kill", "stop", "freeze"}),
+                    {(*spare)->name},
+                    draw_time(random_, 20s, 90s)});
+        insert({{45s}, "roll", names_of(servers)});  // discovery has found all nodes
     }
 
     /// A server with a spare stops in a maintenance window, and may outlast the window. Another
@@ -662,7 +671,7 @@ Scenario draw_scenario(std::uint64_t seed) {
     if (alone) {
         planner.add_alone(*alone);
     } else if (is_rolling_restart) {
-        planner.add_rolling_restart();
+        planner.add_rolling_restart(seed % 2 == 1);
     } else if (seed % (2 * seeds_of_a_round) == seeds_of_a_round - 1) {
         planner.add_half_hour();
     } else if (is_planned) {
