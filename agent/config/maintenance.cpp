@@ -53,7 +53,7 @@ std::string describe(const Maintenance& window) {
                            cluster_of(window), human(window.from), reason);
     return fmt::format(
         "{} until {}{}, set {}{}{}", title_of(window),
-        window.awaited.empty() ? "" : "its nodes are back, at most until ", human(window.to),
+        human(window.to), window.awaited.empty() ? "" : " or until its nodes are back",
         window.author.empty() ? "in the configuration" : "by " + window.author, peer, reason);
 }
 
