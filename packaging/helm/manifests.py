@@ -18,7 +18,8 @@ class Manifest(NamedTuple):
 
 MANIFESTS = [
     Manifest("config.yaml", ["configmap"], "What the agents watch. The keys of your Secret `druidwatch` are in /etc/druidwatch-secrets."),
-    Manifest("druidwatch.yaml", ["rbac", "services", "statefulset"], "Two agents. Write the name of your image at `image`."),
+    Manifest("druidwatch.yaml", ["rbac", "services", "statefulset", "poddisruptionbudget"],
+             "Two agents. Write the name of your image at `image`."),
     Manifest("monitoring.yaml", ["podmonitor"], "For Prometheus Operator. Add the label by which it selects monitors.", "podMonitor"),
     Manifest("optional/ingress.yaml", ["ingress"], "Publishes the pages, without a login. Fill in your class and hosts.", "ingress"),
     Manifest("optional/network-policy.yaml", ["networkpolicy"], "Only the listed namespaces may reach the agents.", "networkPolicy"),

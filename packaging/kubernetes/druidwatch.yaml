@@ -177,3 +177,19 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 1Gi}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: druidwatch
+  labels:
+    app.kubernetes.io/instance: druidwatch
+    app.kubernetes.io/name: druidwatch
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: druidwatch
+      app.kubernetes.io/instance: "druidwatch"
+      app.kubernetes.io/component: agent

@@ -52,18 +52,42 @@ class Chart(unittest.TestCase):
 
     def test_mistakes_in_the_values_are_refused(self):
         for mistake, named in {"replicaCount=2": "replicaCount", "replicas=two": "replicas", "persistence.enable=false": "enable",
+                               "prometheusRule.alerts=some": "alerts",
                                "secretMounts[0].name=db": "secretName", "web.externalUrl=https://one.example": "externalUrl",
                                "ingress.enabled=true": "needs ingress.domain",
                                "ingress.enabled=true,ingress.domain=example.com": "needs ingress.className"}.items():
             with self.subTest(mistake), self.assertRaisesRegex(AssertionError, f"(?s)Error: .*{named}"):
                 rendered(f"--set={mistake}")
 
-    def test_by_default_nothing_is_published_and_nothing_blocks_a_drain(self):
+    def test_by_default_nothing_is_published(self):
         self.assertEqual({whole["kind"] for whole in rendered().values()},
-                         {"ConfigMap", "Pod", "Role", "RoleBinding", "Service", "ServiceAccount", "StatefulSet"})
+                         {"ConfigMap", "Pod", "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount", "StatefulSet"})
         for pod in (agent_pod(), agent_pod("--set=persistence.enabled=false")):
             self.assertNotIn("emptyDir", json.dumps(pod))
         self.assertNotIn("storage", configuration("--set=persistence.enabled=false"))
+
+    def test_a_drain_takes_one_ready_agent_at_a_time(self):
+        self.assertEqual(rendered()["PodDisruptionBudget"]["spec"], {"maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow",
+                                                                    "selector": rendered()["StatefulSet"]["spec"]["selector"]})
+        for flag in ("replicas=1", "podDisruptionBudget.enabled=false"):
+            self.assertNotIn("PodDisruptionBudget", rendered(f"--set={flag}"))
+
+    def test_the_rules_leave_out_what_the_agents_send_with_other_labels(self):
+        def names(kind, *values):
+            rules = rendered("--set=" + ",".join(["prometheusRule.enabled=true", *values]))["PrometheusRule"]["spec"]
+            self.assertTrue(all(group["rules"] for group in rules["groups"]))
+            return {rule[kind].removeprefix("DruidHa") for group in rules["groups"] for rule in group["rules"] if kind in rule}
+
+        sends = "config.alerting.alertmanagers[0]=http://alertmanager:9093"
+        runbooks = " ".join((ROOT / "alerts/runbooks/README.md").read_text().split())
+        only_of_prometheus = set(re.findall(r"[A-Z]\w+", re.search(r"Only Prometheus raises (.*?)\.", runbooks)[1]))
+        for values in ([sends], [sends, "config.alerting.external_labels.env=production"], [sends, "prometheusRule.alerts=null"]):
+            self.assertEqual(names("alert", *values), only_of_prometheus | {"NotificationsFailing"})
+        self.assertEqual(names("record", sends), names("record"))
+        self.assertIn("NoLeader", names("alert"))
+        for values in ([sends, "config.alerting.external_labels.prometheus=monitoring/main"], [sends, "prometheusRule.alerts=all"],
+                       ["existingConfig.name=mine", "config=null"], ["config.alerting.webhooks[0].url_file=/chat.url"]):
+            self.assertEqual(names("alert", *values), names("alert"), values)
 
     def test_for_zones_the_agent_may_only_get_nodes(self):
         objects = rendered("--set=rbac.zones=true")
@@ -119,7 +143,7 @@ class Chart(unittest.TestCase):
             self.assertIn("tcpSocket", agent_pod(EVERYTHING)["containers"][0][probe])
 
     def test_rules_and_dashboards_are_those_of_the_program(self):
-        objects = rendered(EVERYTHING)
+        objects = rendered(EVERYTHING, "--set=prometheusRule.alerts=all")
         printed = run(default_binary(), "rules", "--rules.format=kubernetes", f"--config.file={ROOT}/packaging/druidwatch.yml")
         self.assertEqual(objects["PrometheusRule"]["spec"], yaml.safe_load(printed)["spec"])
         for file in (ROOT / "dashboards/json").iterdir():

@@ -78,9 +78,9 @@ networkPolicy:
   fromNamespaces: [monitoring]  # who may reach the agents, besides their own namespace
   toPorts: []                   # the TCP ports that the agents may reach, besides DNS and each other; default: all
 
-# Keeps one agent running while several workers are drained. But it blocks a drain as long as the other agent is Pending.
+# With several replicas, a drain takes a ready agent only while the others are ready. It takes an agent that is not ready at once.
 podDisruptionBudget:
-  enabled: false
+  enabled: true
 
 # For Prometheus Operator. kube-prometheus-stack takes only objects with `labels: {release: ITS-NAME}`.
 podMonitor:
@@ -89,6 +89,7 @@ podMonitor:
   endpoint: {}           # more fields, such as interval, basicAuth or tlsConfig
 prometheusRule:
   enabled: false
+  alerts: auto           # auto: no alert that would reach Alertmanager a second time; all: also those that the agents send
   namespace: ""          # default: that of the agents
   labels: {}
 
