@@ -17,6 +17,8 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/dashboards/json/
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/dashboards/provisioning/
         DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/druidwatch/provisioning FILES_MATCHING PATTERN "*.yml")
 install(DIRECTORY kubernetes DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/druidwatch)
+install(DIRECTORY roll DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/druidwatch
+        FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 # The documents lie to each other as they do here, so that their links lead on.
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${doc} FILES_MATCHING PATTERN "*.md" PATTERN "*.svg")
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
@@ -24,6 +26,8 @@ install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE
 install(FILES ${PROJECT_SOURCE_DIR}/exporters/prometheus/METRICS.md DESTINATION ${doc}/exporters/prometheus)
 file(CREATE_LINK ../../druidwatch/alerts ${CMAKE_CURRENT_BINARY_DIR}/alerts SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/alerts DESTINATION ${doc})
+file(CREATE_LINK ../../../druidwatch/roll ${CMAKE_CURRENT_BINARY_DIR}/roll SYMBOLIC)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/roll DESTINATION ${doc}/packaging)
 
 add_executable(launcher EXCLUDE_FROM_ALL tarball/launcher.cpp)
 target_include_directories(launcher PRIVATE ${PROJECT_SOURCE_DIR}/agent)

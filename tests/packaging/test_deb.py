@@ -32,6 +32,10 @@ class Contents(unittest.TestCase):
                      "kubernetes/prometheus-rule.yaml"):
             self.assertIn(f"/usr/share/druidwatch/{file}", self.files)
 
+    def test_it_has_the_programs_for_roll(self):
+        for program in (ROOT / "packaging/roll").iterdir():
+            self.assertEqual(self.files[f"/usr/share/druidwatch/roll/{program.name}"][0], "-rwxr-xr-x")
+
     def test_it_has_the_man_page_and_the_completions(self):
         for source, target in (("packaging/druidwatch.1", "/usr/share/man/man1/druidwatch.1.gz"),
                                ("packaging/completion/druidwatch.bash", "/usr/share/bash-completion/completions/druidwatch"),
