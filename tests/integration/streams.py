@@ -12,7 +12,7 @@ import unittest
 
 from lab.data import ROWS
 from lab.harm import SOURCE
-from lab.rolling_restart import ask_first, restart_all
+from lab.rolling_restart import restart_all
 from lab.streams import SOURCES, WorkingCluster
 from stage import Journal, wait
 
@@ -113,12 +113,7 @@ class Streams(unittest.TestCase):
         self.calm.watch(PERIOD + CHECK_PAUSE)
 
     def restart_all(self):
-        ask = ask_first(f"--url={self.agent.url}")
-
-        def drain_and_ask(nodes):
-            self.work.drain(nodes)
-            ask(nodes)
-        self.wrong += restart_all(self.cluster, self.agent, drain_and_ask).found.values()
+        self.wrong += restart_all(self.cluster, self.agent).found.values()
 
     def test_1_an_hour_of_work_raises_nothing(self):
         self.checks, self.wrong, self.calm = collections.Counter(), [], Journal(self.agent)

@@ -76,12 +76,6 @@ class WorkingCluster:
         """Until then, `check` does not trust the leader's count of copies. `loadstatus?full` answers earlier, in the middle of the run."""
         return any(group["name"] == "HistoricalManagementDuties" and group["lastRunEnd"] for group in self.data.get("duties")["dutyGroups"])
 
-    def drain(self, nodes: list[str]) -> None:
-        """Gives no new task to the Indexers among these nodes. A restart enables them again."""
-        for indexer in self.cluster.indexers:
-            if indexer.address in nodes:
-                ask.post_nothing(indexer.url + "/druid/worker/v1/disable")
-
     def segments_at(self, historical: Any, source: str) -> set[str]:
         return {name for name in self.data.get(f"servers/{historical.address}/segments") if name.startswith(source)}
 
