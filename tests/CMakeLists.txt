@@ -133,11 +133,11 @@ endforeach()
 # Only `ctest -C Extended` runs them, before a release.
 set(only_for_releases arrival calm calm_databases changes demo_incidents demo_pictures
                       druid druid_data druid_footprint druid_hangs druid_logins druid_setups freshness ingestion lost_data
-                      metadata_store mysql_version named_queries notifications one_page_per_cause peers postgresql_versions streams_one_copy
-                      pasted_runbooks slow_and_hidden streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
-                      zookeeper_partition)
+                      metadata_store mysql_version named_queries notifications one_chat one_page_per_cause peers postgresql_versions
+                      streams_one_copy pasted_runbooks slow_and_hidden streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles
+                      zookeeper_growth zookeeper_partition)
 # These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.
-set(longer_for_releases failover_managers)
+set(longer_for_releases failover_managers roll)
 # Figures are promises of the program as shipped, so they run on that build. What measures wall time runs alone.
 set(measure_time detection start)
 # The sanitizers need file descriptors and system calls of their own, so own_troubles is here, too. Nor do they work with

@@ -30,6 +30,7 @@ def states(cluster):
 class AgentInPod:
     def __init__(self, pod, webhook):
         self.pod, self.webhook = pod, webhook
+        self.release = pod.name.rpartition("-")[0]
 
     def get(self, path):
         return ask.get(f"{self.pod.url}/api/v1/{path}", timeout=10).json
@@ -48,10 +49,10 @@ class AgentInPod:
         return self.get(f"history?kind={kind}")["events"]
 
     def messages(self, since):
-        """For each message that tells of new alerts, their identities."""
+        """For each message of this agent or its peer that tells of new alerts, their identities."""
         firing, messages = set(), []
         for request in list(self.webhook.received):
-            if f"//{self.pod.name}." in request.json["externalURL"]:
+            if f"//{self.release}-" in request.json["externalURL"]:
                 now = {identity({"alert": alert["labels"]["alertname"], **alert["labels"]})
                        for alert in request.json["alerts"] if alert["status"] == "firing"}
                 has_news = any(alert["status"] == "resolved" for alert in request.json["alerts"]) or now - firing
@@ -85,7 +86,8 @@ class OnKubernetes(unittest.TestCase):
     @classmethod
     def install(cls, release, watched, **values):
         told = {**alerting(), "webhooks": [{"url_file": "/secrets/webhook"}]}
-        told["overrides"].append({"alert": "DruidHaLeaderFlapping", "severity": "info"})  # test after test changes the leader
+        # Test after test changes the leader. The repair of one test may end a long failover, which would be told in the next one.
+        told["overrides"] += [{"alert": "DruidHa" + name, "severity": "info"} for name in ("LeaderFlapping", "FailoverSlow")]
         values = {"config": {"clusters": [{"name": "lab", **watched}], "alerting": told}, "rbac": cls.rbac,
                   "secretMounts": [{"name": "lab", "secretName": "lab", "mountPath": "/secrets"}], "nodeSelector": {"pool": "watch"},
                   **values}
@@ -138,11 +140,12 @@ class OnKubernetes(unittest.TestCase):
         return leader, next(pod for pod in pods if pod is not leader)
 
     def assert_told_once(self, names, within):
-        """Checks that each agent tells exactly these alerts, also one that starts now. Returns the alerts that each of them has."""
+        """Checks that both agents together tell exactly these alerts, and so does one that starts now. Returns the alerts of each."""
         with self.new_agent() as late:
             agents = [*self.agents, late]
             for agent in agents:
-                self.until(agent, lambda: set(names) <= set(agent.told(self.began)), within + GROUP_WAIT, f"{names} is told")
+                self.until(agent, lambda: set(names) <= set(agent.told(self.began)) & set(agent.alerts()), within + GROUP_WAIT,
+                           f"{names} is told")
             wait.let_pass(FOLLOWS)
             for agent in agents:
                 print(f"{agent.pod.name} told {agent.messages(self.began)}")

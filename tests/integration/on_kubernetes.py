@@ -103,7 +103,7 @@ class WithRealDruid(OnKubernetes):
         names = [f"broker HostDown {broker.node}", f"zookeeper HostDown {member.node}"]
         for alerts in self.assert_told_once(names, SLOW_POLL + DOWN):
             self.assertIn(worker, alerts[names[0]]["description"])
-        self.assertEqual([agent.messages(self.began) for agent in self.agents], [[names]] * 2)
+        self.assertEqual(self.agents[0].messages(self.began), [names])
 
     def test_database_failover(self):
         old = self.database.primary
@@ -170,6 +170,23 @@ class WithElectionByConfigMaps(OnKubernetes):
         self.assertNotEqual(new.pod.worker, old.pod.worker)
         self.assertTrue(starts)
         self.assertEqual(new.events("agent_started")[1:], starts)
+
+    def test_chart_lets_no_drain_take_the_last_ready_agent(self):
+        def evict(agent):
+            eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": agent.pod.name}}
+            self.plane.kubectl("create", f"--raw=/api/v1/namespaces/druid/pods/{agent.pod.name}/eviction", "--filename=-",
+                               text=json.dumps(eviction))
+
+        def ready_agents():
+            return self.plane.kubectl("get", "poddisruptionbudget/druidwatch", "--output=jsonpath={.status.currentHealthy}")
+
+        broken, last = self.agents
+        broken.pod.crash()
+        wait.for_server(lambda: ready_agents() == "1", "Kubernetes knows that an agent is not ready", poll=0.5)
+        with self.assertRaisesRegex(Exception, "disruption budget"):
+            evict(last)
+        evict(broken)
+        wait.for_server(lambda: ready_agents() == "2", "a new agent is ready", poll=0.5)
 
     def test_chart_has_examples_that_the_server_accepts(self):
         examples = sorted(CHART.glob("examples/*.yaml"))

@@ -1,4 +1,5 @@
 """Commands that get an address instead of a file. ZooKeeper is real, and Druid's processes are stand-ins."""
+import re
 import subprocess
 import unittest
 
@@ -68,12 +69,25 @@ class FirstLook(unittest.TestCase):
             finally:
                 agent.terminate()
 
+    def test_a_cluster_can_say_that_it_has_no_spares(self):
+        druid = StandInDruid(self.lab, brokers=1, properties={"druid.discovery.type": "k8s"}).start().await_ready()
+        found, file = self.says(0, "discover", druid.leader), self.lab.root / "found.yml"
+        file.write_text(found)
+        self.assertIn("no standby", self.says(1, "check", "--config.file=found.yml"))
+        uncommented, count = re.subn(r"(?m)^#( +has_spares: false)", r"\1", found)
+        self.assertEqual(count, 1, found)
+        file.write_text(uncommented)
+        self.assertRegex(self.says(0, "check", "--config.file=found.yml"), "^DRUID OK")
+        druid.close(druid.brokers[0])
+        self.assertRegex(self.says(2, "check", "--config.file=found.yml"), "^DRUID CRITICAL")
+
     def test_a_router_is_no_master_although_it_says_that_it_leads(self):
         druid = self.druid({"druid.discovery.type": "k8s"})
         druid.relent()
         printed = self.says(0, "discover", druid.routers[0])
         self.assertIn("discovery: router", printed)
         self.assertNotIn("coordinators:", printed)
+        self.assertNotIn("has_spares", printed)
 
     def test_a_standby_leads_to_its_leader(self):
         druid = self.druid({"druid.discovery.type": "k8s"})

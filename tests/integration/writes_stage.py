@@ -3,9 +3,7 @@ the shipped routes counts the notifications."""
 import re
 import time
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from threading import Lock
 
 import shipped
 from lab import ok_to_stop
@@ -123,26 +121,3 @@ def store_section(lab, store, endpoint):
     return {"kind": store.kind, "password_file": str(password_file(lab.root)), "druid_user": "druid",
             "nodes": [f"host=127.0.0.1 port={node.port} {store.words}" for node in store.nodes],
             "endpoint": f"host=127.0.0.1 port={endpoint.port} {store.words}"}
-
-
-class SideBySide(unittest.TestSuite):
-    """Runs its tests at the same time, because they mostly wait. Each has its own servers."""
-
-    AT_ONCE = 9
-    SECONDS_BETWEEN_STARTS = 4  # so that starting servers leave CPU time to the running ones
-
-    def run(self, result, debug=False):
-        turn = Lock()
-
-        def play(test):
-            with turn:
-                wait.let_pass(self.SECONDS_BETWEEN_STARTS)
-            try:
-                getattr(test, test._testMethodName)()
-            finally:
-                test.doCleanups()
-
-        with ThreadPoolExecutor(self.AT_ONCE) as threads:
-            for test, played in [(test, threads.submit(play, test)) for test in self]:
-                unittest.FunctionTestCase(played.result, description=test.id()).run(result)
-        return result

@@ -74,7 +74,7 @@ class Process:
     `facts` has what all processes of a stand-in know: `leader` (a URL for each role, or "" if there is no leader), `properties`,
     `historicals` (host:port of each), `cluster` (the processes of each kind) and `users`. Each user has a password and the resources
     that it may read, such as STATE; without users, there is no security. `holders` are the Historicals with segments, and the Brokers
-    can't connect to those in `unreachable`.
+    can't connect to those in `unreachable`. `sql` has the rows of further statements.
 
     `said` has answers that a test has set, by path. `late` has the seconds by which an answer is delayed, by path.
     """
@@ -211,6 +211,8 @@ class Process:
         asks_historicals = self.kind in ("broker", "router") and self.url.partition("//")[2] not in self.facts.get("holders", ())
         if asks_historicals and path.startswith(SOURCES):
             return plain(200, json.dumps(self._timeline().describe(path)))
+        if asks_historicals and path.rstrip("/") == QUERY and '"timeBoundary"' in body and self._timeline().sources:
+            return plain(200, json.dumps(self._timeline().time_boundary(json.loads(body))))
         if path.rstrip("/") != QUERY or '"timeseries"' not in body:
             return None
         if not asks_historicals:
@@ -228,6 +230,9 @@ class Process:
             return captured("healthy33.broker1.readiness").answer()
         if path != SQL:
             return None
+        for statement, rows in self.facts.get("sql", {}).items():
+            if statement in body:
+                return captured("healthy33.broker1.sql-select1").answer(json.dumps(rows))
         if "INFORMATION_SCHEMA.TABLES" in body:
             return captured("healthy33.broker1.sql-select1").answer(json.dumps([{"TABLE_NAME": name} for name in self._timeline().sources]))
         if "sys.servers" not in body:

@@ -91,9 +91,20 @@ class StandInDruid(Server):
             self._tell(url, relent=True)
         self.lead(self.leader)
 
+    def close(self, url):
+        """Makes one process look as if it had ended: its connections end, and its port refuses new ones. It forgets nothing."""
+        self._tell(self._other_than(url), listens={url: False})
+
+    def open(self, url):
+        """Undoes `close`."""
+        self._tell(self._other_than(url), listens={url: True})
+
+    def _other_than(self, url):
+        return next(other for other in self.urls if other != url and ask.says_ok(other + ASKED))
+
     def lead(self, url, *roles):
         """Sets the leader, for all of these processes at once; "" means that there is no leader."""
-        self._tell(self.urls[0], facts={"leader": {role: url for role in roles or ROLES}})
+        self._tell(self._other_than(None), facts={"leader": {role: url for role in roles or ROLES}})
 
     def take_over(self, url):
         """Makes another master lead in both roles, as after a normal failover. The others are behind it in the latches."""
@@ -142,8 +153,8 @@ class StandInDruid(Server):
 class Conversation(asyncio.Protocol):
     """One connection. It understands as much of HTTP/1.1 as a watcher needs, and keeps the connection open."""
 
-    def __init__(self, process, asked):
-        self.process, self.asked, self.received = process, asked, b""
+    def __init__(self, process, asked, ports=None):
+        self.process, self.asked, self.ports, self.received = process, asked, ports, b""
 
     def connection_made(self, transport):
         self.transport = transport
@@ -181,7 +192,9 @@ class Conversation(asyncio.Protocol):
     def reply(self, body):
         self.transport.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
-    def obey(self, said=(), late=(), facts=(), relent=False):
+    def obey(self, said=(), late=(), facts=(), relent=False, listens=()):
+        for url, is_wanted in dict(listens).items():
+            self.ports[url].set(is_wanted)
         if relent:
             self.process.said.clear()
             self.process.late.clear()
@@ -195,20 +208,38 @@ class Conversation(asyncio.Protocol):
             conversation.respond(*question)
 
 
+class Port:
+    """The port of one process, without TLS."""
+
+    def __init__(self, talk, host, number):
+        self.listen = functools.partial(asyncio.get_running_loop().create_server, talk, host, number)
+        self.server = None  # the task that opens it
+
+    def set(self, is_wanted):
+        if is_wanted and not self.server:
+            self.server = asyncio.ensure_future(self.listen())
+        elif self.server and not is_wanted:
+            server, self.server = self.server.result(), None
+            server.close()
+            server.close_clients()
+
+
 async def serve(plan):
     loop = asyncio.get_running_loop()
     tls = None
     if plan["tls"]:
         tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         tls.load_cert_chain(plan["tls"])
-    servers = []
+    ports, servers = {}, []
     for kind in KINDS:
         for url in plan["cluster"][kind]:
-            talk = functools.partial(Conversation, Process(plan, kind, url), collections.defaultdict(list))
-            servers.append(await loop.create_server(talk, plan["host"], int(url.rpartition(":")[2])))
+            talk = functools.partial(Conversation, Process(plan, kind, url), collections.defaultdict(list), ports)
+            ports[url] = Port(talk, plan["host"], int(url.rpartition(":")[2]))
+            ports[url].set(True)
+            await ports[url].server
             if tls:
                 servers.append(await loop.create_server(talk, plan["host"], plan["tls_ports"][url], ssl=tls))
-    await asyncio.gather(*(server.serve_forever() for server in servers))
+    await loop.create_future()
 
 
 if __name__ == "__main__":

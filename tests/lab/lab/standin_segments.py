@@ -25,15 +25,22 @@ class StandInSegments:
         druid.await_ready()
         for processes in (druid, self.historicals):
             processes.know(holders=self.nodes)
+        self._of_leader: dict[str, str] = {}  # its answers, by path
         half = copies // 2
         for number, node in enumerate(self.nodes):
             self.historicals.say(f"http://{node}", READINESS)
             ids = [SEGMENT.format((number * half + copy) % (historicals * half)) for copy in range(copies)]
-            druid.say(druid.leader, list_path(node), body=json.dumps(ids))
+            self._of_leader[list_path(node)] = json.dumps(ids)
         server = {"type": "historical", "tier": "_default_tier", "priority": 0, "currSize": copies, "maxSize": 2 * copies}
-        druid.say(druid.leader, API + "servers", body=json.dumps([{"host": node, **server} for node in self.nodes]))
+        self._of_leader[API + "servers"] = json.dumps([{"host": node, **server} for node in self.nodes])
+        self.tell_segments(druid.leader)
         for broker in druid.brokers:
             self.let_know(broker, dict.fromkeys(self.nodes, copies))
+
+    def tell_segments(self, master: str) -> None:
+        """Makes this master list the segments. A master needs that when it takes the lead."""
+        for path, body in self._of_leader.items():
+            self.druid.say(master, path, body=body)
 
     def let_know(self, broker: str, copies: dict[str, int]) -> None:
         """Sets how many segments of each Historical this Broker knows."""

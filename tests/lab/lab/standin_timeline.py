@@ -71,6 +71,10 @@ class Timeline:
             return 200, [_row(query, min(starts))] if starts and query["dataSource"] in self.sources else []
         return 200, _result(query, [row for _, row in slices])
 
+    def time_boundary(self, query: Json) -> list[Json]:
+        result = {"minTime": _text(START), "maxTime": _text(START + (HOURS - 1) * HOUR)}
+        return [{"timestamp": _text(START), "result": result}] if query["dataSource"] in self.sources else []
+
     def at_historical(self, query: Json, node: str) -> list[Json]:
         return _result(query, [row for holders, row in self._slices(query) if node in holders])
 
