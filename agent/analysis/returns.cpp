@@ -130,7 +130,8 @@ bool is_restarting(const Facts& facts, const std::string& node) {
         away_since = process->state_since.mono;
     const bool is_on_its_way = away_since > facts.now - starts_again_within ||
                                has_returned(facts, node, facts.now - joins_within) ||
-                               restarting_since(facts.view, node) > facts.now - joins_within || (pod && pod->starts_or_ends());
+                               restarting_since(facts.view, node) > facts.now - joins_within ||
+                               (pod && pod->starts_or_ends());
     return is_on_its_way && !does_its_work(facts, node);
 }
 

@@ -310,6 +310,7 @@ struct Cluster {
     std::optional<Kubernetes> kubernetes{};
     std::map<std::string, std::vector<std::string>> zones{};  ///< the hosts or nodes of each
     bool has_spares = true;
+    std::optional<double> objective{};  ///< of its availability, in percent
 
     bool asks_kubernetes() const {
         return has_pods(zookeeper) || has_pods(metadata_store) || has_pods(druid);

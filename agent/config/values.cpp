@@ -363,4 +363,16 @@ std::string print_wall_time(WallTime at) {
     return text;
 }
 
+Parsed<double> parse_objective(std::string_view text) {
+    double percent = 0;
+    const auto [end, error] = std::from_chars(text.begin(), text.end(), percent);
+    const std::string_view unit(end, text.end());
+    // A share such as 0.999 would be met by any cluster.
+    if (error == std::errc{} && (unit.empty() || unit == "%" || unit == " %") && percent >= 50 &&
+        percent <= 99.999)
+        return percent;
+    return std::unexpected(Complaint{fmt::format("`{}` is not an objective", text),
+                                     "write a percentage from 50 to 99.999, such as 99.9"});
+}
+
 }  // namespace druidwatch::config

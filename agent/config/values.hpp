@@ -69,6 +69,9 @@ Parsed<std::string> parse_cluster_name(std::string_view text);
 /// Z.
 Parsed<WallTime> parse_wall_time(std::string_view text);
 
+/// An availability in percent, such as 99.9 or 99.9%.
+Parsed<double> parse_objective(std::string_view text);
+
 /// Writes the time in UTC, with milliseconds only if they are not 0.
 std::string print_wall_time(WallTime at);
 

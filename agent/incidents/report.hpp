@@ -63,6 +63,7 @@ struct TimelineEntry {
 /// What happened to one cluster in a period. All lists are ordered by time.
 struct ClusterReport {
     history::ByPart<PartReport> parts;
+    std::optional<double> objective;        ///< in percent. The history does not have it
     std::deque<IncidentBuilder> incidents;  ///< those that overlap the period, each of them whole
     /// These may reach beyond the period. `during` selects those of an incident.
     std::deque<Failover> failovers;

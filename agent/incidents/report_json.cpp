@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "config/maintenance.hpp"
+#include "incidents/objective.hpp"
 #include "incidents/timeline.hpp"
 
 namespace druidwatch::incidents {
@@ -18,6 +19,10 @@ double in_seconds(Duration duration) {
 
 json::value time_or_null(const std::optional<WallTime>& at) {
     return at ? json::value(rfc3339(*at)) : nullptr;
+}
+
+json::value number_or_null(std::optional<double> number) {
+    return number ? json::value(*number) : nullptr;
 }
 
 json::object period_json(const Report& report) {
@@ -48,6 +53,7 @@ json::object part_json(const PartReport& part, bool has_lane) {
     };
     object["availability_of_recorded"] = share_of(recorded);
     object["availability_of_period"] = share_of(recorded + times.seconds_of(unrecorded));
+    object["availability"] = number_or_null(availability_of(times));
     if (!has_lane) return object;
     auto& spans = object["spans"].emplace_array();
     for (const auto& [from, to, state] : part.spans)
@@ -60,6 +66,24 @@ json::object part_json(const PartReport& part, bool has_lane) {
             midnight.substr(0, midnight.find('T'));
     }
     return object;
+}
+
+/// For the parts that users notice.
+json::array verdicts_json(const ClusterReport& cluster) {
+    static const std::map<std::string_view, std::string_view> titles{
+        {"queries", "Queries"}, {"data", "Data"}, {"ingestion", "Ingestion"}};
+    json::array verdicts;
+    for (std::size_t i = 0; i < cluster.parts.size(); ++i) {
+        const auto& times = cluster.parts[i].times;
+        const auto title = titles.find(history::part_names[i]);
+        if (title == titles.end() || !availability_of(times)) continue;
+        const auto [verdict, allowed, text] = judge(times, cluster.objective);
+        verdicts.push_back(json::object{{"part", title->first},
+                                        {"verdict", boost::describe::enum_to_string(verdict, "")},
+                                        {"allowed_seconds", number_or_null(allowed)},
+                                        {"text", fmt::format("{}: {}", title->second, text)}});
+    }
+    return verdicts;
 }
 
 json::object failover_json(const Failover& failover, std::string_view cluster) {
@@ -156,13 +180,20 @@ void append_newest(std::string& document, std::string_view key, std::vector<Elem
 
 json::object availability_json(const Report& report) {
     auto document = period_json(report);
+    // The agent sends a query of real data to each Broker every 25 s.
+    document["accuracy"] =
+        "The times are as exact as the checks. An outage may be 30 s longer than counted, as after "
+        "the crash of a Historical, and a shorter one may be missing.";
     auto& clusters = document["clusters"].emplace_array();
     for (const auto& [name, cluster] : report.clusters) {
         json::object parts;
         for (std::size_t i = 0; i < cluster.parts.size(); ++i)
             parts[history::part_names[i]] =
                 part_json(cluster.parts[i], report.query.content == ReportQuery::Content::lanes);
-        clusters.push_back(json::object{{"name", name}, {"parts", std::move(parts)}});
+        clusters.push_back(json::object{{"name", name},
+                                        {"objective", number_or_null(cluster.objective)},
+                                        {"verdicts", verdicts_json(cluster)},
+                                        {"parts", std::move(parts)}});
     }
     return document;
 }

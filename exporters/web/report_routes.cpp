@@ -14,7 +14,7 @@ using incidents::Report;
 using incidents::ReportQuery;
 
 Response from_report(const Context& context, const ReportQuery& query,
-                     std::function<Response(const Report&)> answer) {
+                     std::function<Response(Report&)> answer) {
     if (!context.snapshot) return error_response(503, "nothing has been watched yet");
     // If the agent hangs, the time since its last snapshot is unrecorded.
     const auto now = context.is_too_old() ? context.snapshot->taken.wall : context.now.wall;
@@ -32,6 +32,14 @@ Response from_report(const Context& context, const ReportQuery& query,
         });
 }
 
+std::optional<double> configured_objective(const watch::Snapshot& snapshot,
+                                           const std::string& cluster) {
+    if (!snapshot.config) return {};
+    const auto& all = snapshot.config->clusters;
+    const auto found = std::ranges::find(all, cluster, &config::Cluster::name);
+    return found == all.end() ? std::nullopt : found->objective;
+}
+
 }  // namespace
 
 Response availability(const Request& request, const Context& context, std::string_view) {
@@ -39,9 +47,13 @@ Response availability(const Request& request, const Context& context, std::strin
     if (!asked) return error_response(400, asked.error());
     asked->query.content =
         asked->has_details ? ReportQuery::Content::lanes : ReportQuery::Content::availability;
-    return from_report(context, asked->query, [](const Report& report) {
-        return json_response(boost::json::serialize(availability_json(report)));
-    });
+    return from_report(context, asked->query,
+                       [objective = asked->objective, snapshot = context.snapshot](Report& report) {
+                           for (auto& [name, cluster] : report.clusters)
+                               cluster.objective =
+                                   objective ? objective : configured_objective(*snapshot, name);
+                           return json_response(boost::json::serialize(availability_json(report)));
+                       });
 }
 
 Response all_incidents(const Request& request, const Context& context, std::string_view) {

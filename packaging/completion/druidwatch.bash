@@ -42,7 +42,7 @@ _druidwatch() {
         audit) words+=" $configured $searching --format=" ;;
         discover) words+=" $searching" ;;
         drill) words+=" $asking --timeout=" ;;
-        report) words+=" $asking --from= --to= --cluster.name=" ;;
+        report) words+=" $asking --from= --to= --cluster.name= --objective=" ;;
         replay) words+=" --url= --user= --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --user= --http.config.file= --from= --to= --out= --anonymous" ;;
         ok-to-stop) words+=" --config.file= --url= --user= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;

@@ -51,7 +51,7 @@ def examples(build: Path) -> dict[str, str]:
         "check": printed["check"],
         "status": printed["status"],
         "drill": printed["drill"],
-        "report --from=1h": printed["report"][:-1],
+        "report --from=1h --objective=99.9": printed["report"][:-1],
         "audit": beginning(printed["audit"], 14),
         "discover zk1:2181 --cluster.name=production": printed["discover"],
         "ok-to-stop m2:8081": printed["m2:8081"],

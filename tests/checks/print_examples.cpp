@@ -114,6 +114,11 @@ boost::json::value ok_to_stop(std::string_view node) {
         .at("ok_to_stop_text");
 }
 
+incidents::Report with_objective(incidents::Report report) {
+    for (auto& [name, cluster] : report.clusters) cluster.objective = 99.9;
+    return report;
+}
+
 }  // namespace
 
 /// Prints the output of commands for scripted clusters, as one JSON object. examples.py puts the
@@ -128,7 +133,7 @@ int main() {
         {"status", cli::status_screen(view_of(outage), {})},
         {"slack", first_message},
         {"report",
-         availability_text(availability_json(report), text) +
+         availability_text(availability_json(with_objective(report)), text) +
              incident_list_text(boost::json::parse(incidents_document(report)).as_object(), text)},
         {"incident",
          incident_text(incident_json(report, "production-20261124T000100Z").value(), text)},

@@ -182,6 +182,9 @@ constexpr std::array known_flags{
     Flag{"to", "TIME",
          "The end, written like --from. A month or a day counts in full. Default: now.",
          on(Command::replay, Command::record, Command::report)},
+    Flag{"objective", "PERCENT",
+         "The availability to compare with, such as 99.9. Default: the cluster's key objective.",
+         on(Command::report)},
     Flag{"out", "FILE", "The file to write. Default druidwatch.recording.", on(Command::record)},
     Flag{"anonymous", "",
          "Replaces all names and addresses but those of the clusters, each by the same one "

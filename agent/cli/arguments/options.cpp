@@ -328,7 +328,7 @@ std::optional<std::string> read_recording(const po::variables_map& flags, Option
         return "--from is later than --to: write the earlier time in --from, such as --from=10m "
                "--to=1m";
     }
-    return {};
+    return read_value(flags, "objective", config::parse_objective, options.objective);
 }
 
 std::optional<std::string> read_asking(const po::variables_map& flags, Options& options) {

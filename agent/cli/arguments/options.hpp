@@ -61,6 +61,7 @@ struct Options {
     /// The path and query of the API by which `maintenance` changes a window; empty: it lists them.
     std::string window_change{};
     rolling::Settings roll{};
+    double objective = 0;            ///< of `report`, in percent; 0: that of the configuration
     std::string runbook = "README";  ///< the name of the runbook to print
     bool has_url = false;
     milliseconds wait{};

@@ -21,6 +21,7 @@ std::string report_query(const Options& options, std::optional<WallTime> from,
     if (from) query += "&from=" + rfc3339(*from);
     if (to) query += "&to=" + rfc3339(*to);
     if (options.cluster_name) query += "&cluster=" + *options.cluster_name;
+    if (options.objective > 0) query += fmt::format("&objective={}", options.objective);
     return query.empty() ? query : "?" + query.substr(1);
 }
 
@@ -35,8 +36,9 @@ net::Task<ReportOrError> report_of_period(AgentApi& agent, const Options& option
     auto incidents = co_await agent.get("/api/v1/incidents" + same_period + form, report_awaited);
     if (!incidents) co_return incidents;
     if (options.format == OutputFormat::json) {
-        incidents->insert(1,
-                          fmt::format(R"("clusters":{},)", serialize(availability.at("clusters"))));
+        incidents->insert(1, fmt::format(R"("accuracy":{},"clusters":{},)",
+                                         serialize(availability.at("accuracy")),
+                                         serialize(availability.at("clusters"))));
         co_return incidents;
     }
     const auto parsed = parse_answer(std::exchange(*incidents, {}));

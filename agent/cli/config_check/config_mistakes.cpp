@@ -250,8 +250,8 @@ std::vector<Listed> all_nodes(const ConfigFile& file) {
     std::vector<Listed> all;
     const auto& clusters = file.document.find("clusters")->items;
     for (std::size_t i = 0; i < clusters.size(); ++i) {
-        const auto& [name, zookeeper, store, druid, labels, kubernetes, zones, has_spares] =
-            file.config.clusters[i];
+        const auto& [name, zookeeper, store, druid, labels, kubernetes, zones, has_spares,
+                     objective] = file.config.clusters[i];
         for (const std::string key :
              {"coordinators", "overlords", "brokers", "routers", "historicals", "load_balancers"}) {
             const auto* urls = druid ? clusters[i].find("druid")->find(key) : nullptr;

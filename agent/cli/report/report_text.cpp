@@ -1,6 +1,5 @@
 #include "cli/report/report_text.hpp"
 
-#include <cmath>
 #include <ranges>
 
 #include <fmt/format.h>
@@ -8,6 +7,7 @@
 #include "base/human_time.hpp"
 #include "cli/api_client/reading.hpp"
 #include "cli/report/document.hpp"
+#include "incidents/objective.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -26,16 +26,8 @@ std::string time_at(const json::object& object, std::string_view key) {
 }
 
 std::string duration_at(const json::object& object, std::string_view key) {
-    const auto length =
-        round<milliseconds>(std::chrono::duration<double>(object.at(key).to_number<double>()));
-    if (length >= 48h) return fmt::format("{} d {} h", length / 24h, length % 24h / 1h);
-    return length > 0ms ? human(length) : "-";
-}
-
-/// Rounded down, so that only a part without any loss has 100 %.
-std::string percent_at(const json::object& object, std::string_view key) {
-    const auto share = maybe_number_of(object, key);
-    return share ? fmt::format("{:.3f} %", std::floor(*share * 100'000 + 1e-7) / 1000) : "-";
+    const auto seconds = object.at(key).to_number<double>();
+    return seconds >= 0.0005 ? incidents::time_in_words(seconds) : "-";
 }
 
 std::string names_at(const json::object& object, std::string_view key) {
@@ -56,6 +48,21 @@ TextDocument::Row incident_row(const json::object& incident) {
             duration_at(incident, "duration_seconds") +
                 (incident.at("ended").is_null() ? ", open" : ""),
             text_of(incident, "severity"), parts, text_of(incident, "title")};
+}
+
+Rows part_rows(const json::object& cluster) {
+    Rows rows{
+        {"part", "available", "broken", "unknown", "unrecorded", "maintenance", "not watched"}};
+    for (const auto& [name, value] : cluster.at("parts").as_object()) {
+        const auto& part = value.as_object();
+        rows.push_back(
+            {name,
+             maybe_number_of(part, "availability").transform(incidents::as_percent).value_or("-")});
+        for (const auto* key : {"broken_seconds", "unknown_seconds", "unrecorded_seconds",
+                                "maintenance_seconds", "not_watched_seconds"})
+            rows.back().push_back(duration_at(part, key));
+    }
+    return rows;
 }
 
 Rows failover_rows(const json::object& object) {
@@ -117,24 +124,22 @@ std::string availability_text(const json::object& availability, OutputFormat for
         document.paragraph(
             "The agent has no history on disk, so it knows only the last day of this run. Set "
             "storage.path, or see its log.");
-    for (const auto& cluster : objects_in(availability, "clusters")) {
+    const auto clusters = objects_in(availability, "clusters");
+    for (const auto& cluster : clusters) {
+        const auto name = clusters.size() > 1 ? text_of(cluster, "name") + ": " : "";
+        for (const auto& one : objects_in(cluster, "verdicts"))
+            document.paragraph(name + text_of(one, "text"));
+    }
+    document.paragraph(text_of(availability, "accuracy"));
+    if (std::ranges::all_of(clusters,
+                            [](const auto& one) { return one.at("objective").is_null(); }))
+        document.paragraph("For a verdict, give an objective such as --objective=99.9.");
+    for (const auto& cluster : clusters) {
         document.heading(2, "Cluster " + text_of(cluster, "name"));
-        Rows rows{{"part", "of recorded", "of period", "broken", "unknown", "unrecorded",
-                   "maintenance", "not watched"}};
-        for (const auto& [name, value] : cluster.at("parts").as_object()) {
-            const auto& part = value.as_object();
-            rows.push_back({name, percent_at(part, "availability_of_recorded"),
-                            percent_at(part, "availability_of_period")});
-            for (const auto* key : {"broken_seconds", "unknown_seconds", "unrecorded_seconds",
-                                    "maintenance_seconds", "not_watched_seconds"})
-                rows.back().push_back(duration_at(part, key));
-        }
-        document.table(std::move(rows));
+        document.table(part_rows(cluster));
     }
     document.paragraph(
-        "The shares say how long a part was proved to work: of the time that the agent has "
-        "recorded, and of the whole period. Both leave out maintenance, and the time in which the "
-        "part was not watched.");
+        "The share counts only the time in which a part was proved to work, or was broken.");
     return std::move(document).text();
 }
 

@@ -11,7 +11,7 @@
 
 namespace druidwatch::cli {
 
-/// The period, and a table of the parts for each cluster.
+/// The period, the verdicts, and a table of the parts for each cluster.
 std::string availability_text(const boost::json::object& availability, OutputFormat format);
 
 /// A table of the incidents, and a table of the failovers.

@@ -85,6 +85,12 @@ std::expected<ReportRequest, std::string> read_report_query(std::string_view que
     if (!read_limit(*values, request.limit))
         return std::unexpected(
             fmt::format("limit is not a number from 1 to {}", history_limit_at_most));
+    if (values->contains("objective")) {
+        const auto objective = config::parse_objective(values->at("objective"));
+        if (!objective)
+            return std::unexpected(objective.error().message + ": " + objective.error().remedy);
+        request.objective = *objective;
+    }
     if (values->contains("cluster")) cluster = values->at("cluster");
     if ((*values)["brief"] == "true") content = incidents::ReportQuery::Content::list;
     request.has_details = (*values)["details"] == "true";

@@ -21,6 +21,7 @@ struct ReportRequest {
     incidents::ReportQuery query;
     std::size_t limit = SIZE_MAX;
     bool has_details = false;
+    std::optional<double> objective{};  ///< in the place of those in the configuration
 };
 
 /// The same for /api/v1/availability and /api/v1/incidents. Without times, it asks for the 30 days
