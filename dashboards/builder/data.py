@@ -19,7 +19,8 @@ def data() -> Section:
     return Section("Segments and Historicals", (
         panel("Loaded segments", "Share of the used segments that a server has. Rules without replicas lower it, too.",
               "min", "druid_ha_segments_loaded_ratio", "datasource", Unit.RATIO),
-        panel("Unavailable segments", "Queries return less data, without an error. A gap: the Coordinator's duties have not run yet.",
+        panel("Unavailable segments", "New segments count until they are loaded, so a number above 0 is normal with batch jobs. "
+              "To alert, use druid_ha_data_incomplete. A gap: the Coordinator's duties have not run yet.",
               "max", "druid_ha_segments_unavailable", "datasource"),
         panel("Missing replicas", "Of available segments. If the number does not fall, SegmentsUnderReplicated fires.",
               "max", "druid_ha_segment_copies_missing", "datasource"),

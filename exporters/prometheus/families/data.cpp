@@ -39,6 +39,19 @@ auto per_tier_room(double TierRoom::* value) {
     });
 }
 
+void add_incomplete_data(const ClusterScrape& cluster, Samples& samples) {
+    const auto& druid = cluster.view().druid;
+    if (!druid || invariants::data::why_count_is_stale(*druid, cluster.now)) return;
+    std::set<std::string_view> incomplete;
+    for (const auto& [row, verdicts] : cluster.snapshot.evaluated) {
+        if (row->id.name != "SegmentsUnavailable") continue;
+        for (const auto& one : verdicts)
+            incomplete.insert(one.data_sources.begin(), one.data_sources.end());
+    }
+    for (const auto& [name, source] : druid->data->sources)
+        samples.add({name, cluster.name()}, incomplete.contains(name));
+}
+
 std::optional<double> time_of_count(const ClusterScrape& cluster) {
     const auto& druid = cluster.view().druid;
     if (!druid || !druid->data->counted_at) return {};
@@ -68,9 +81,17 @@ Subject data_metrics() {
                 {.name = "druid_ha_segments_unavailable",
                  .unit = "segments",
                  .labels = of_source,
-                 .help = "Segments that should have a replica and have none.",
+                 .help = "Segments that should have a replica and have none. New segments count "
+                         "until they are loaded, so alert on druid_ha_data_incomplete instead.",
                  .absent = before_run,
                  .sample = per_data_source(&DataSource::unavailable)},
+                {.name = "druid_ha_data_incomplete",
+                 .unit = "0 or 1",
+                 .labels = of_source,
+                 .help = "Whether queries lack segments that were lost with a Historical, or that "
+                         "Druid fails to load. New segments that wait for their turn do not count.",
+                 .absent = stale,
+                 .sample = each_cluster(add_incomplete_data)},
                 {.name = "druid_ha_segment_copies_missing",
                  .unit = "copies",
                  .labels = of_source,

@@ -40,6 +40,24 @@ TEST_CASE("the standby of a role counts only if it waits in the latch") {
                !Contains(R"(druid_ha_standbys{druid_cluster="production",tier="ov)"));
 }
 
+TEST_CASE("new segments that wait do not make the data incomplete, but lost ones do") {
+    test::Scene scene;
+    scene.all_is_well();
+    auto& data = scene.view().druid->data.edit();
+    data.counted_at = scene.instant();
+    data.sources["fresh"] = data.sources["lost"] = {.percent = 90, .unavailable = 3};
+    watch::Snapshot snapshot{.taken = scene.instant()};
+    const auto* row = invariants::find({Tier::historical, "SegmentsUnavailable"});
+    snapshot.clusters.push_back(
+        {.view = scene.view(),
+         .evaluated = {{{row, {invariants::violated("", {}).about({"lost"})}}}}});
+    CHECK_THAT(
+        write_metrics(snapshot, {}),
+        Contains(R"(druid_ha_data_incomplete{datasource="fresh",druid_cluster="production"} 0)") &&
+            Contains(
+                R"(druid_ha_data_incomplete{datasource="lost",druid_cluster="production"} 1)"));
+}
+
 TEST_CASE("a database that can't be promoted does not count as a standby") {
     test::Scene scene;
     scene.all_is_well();
