@@ -44,9 +44,11 @@ const std::vector<ConnectionRule>& connection_rules() {
     return all;
 }
 
+/// A pending alert is only a suspicion. It often names a node that passes on the fault of another.
 bool needs_repair(const Alert& alert) {
-    return is_present(alert) && alert.severity <= invariants::Severity::warning &&
-           alert.key.tier != Tier::agent && !alert.in_maintenance && !alert.is_recovering();
+    return is_present(alert) && alert.state == alerting::AlertState::firing &&
+           alert.severity <= invariants::Severity::warning && alert.key.tier != Tier::agent &&
+           !alert.in_maintenance && !alert.is_recovering();
 }
 
 /// Whatever has caused it, a node that is down must be started, and a false leader restarted.
@@ -61,26 +63,14 @@ bool has_culprit_of_query(const Alert& alert) {
            !alert.runbook_case.empty() && alert.runbook_case != "data";
 }
 
-bool is_firing_outage(const Alert& alert) {
-    return alert.severity == invariants::Severity::critical &&
-           alert.state == alerting::AlertState::firing;
-}
-
-/// The faults without a known cause. During an outage, a pending alert is mostly a consequence
-/// whose cause is not named yet. An agent that reaches nothing can blame nobody.
+/// The faults without a known cause. An agent that reaches nothing can blame nobody.
 std::vector<const Alert*> faults_to_repair(const std::vector<Alert>& alerts) {
     std::vector<const Alert*> faults;
-    bool is_in_outage = false;
-    for (const auto& alert : alerts | std::views::filter(needs_repair)) {
+    for (const auto& alert : alerts | std::views::filter(alerting::is_present)) {
         if (InvariantId{alert.key.tier, alert.key.name} == rows::out_of_reach) return {};
-        faults.push_back(&alert);
-        is_in_outage |= is_firing_outage(alert);
+        if (needs_repair(alert) && (alert.probable_cause.empty() || outlasts_its_cause(alert)))
+            faults.push_back(&alert);
     }
-    std::erase_if(faults, [&](const Alert* alert) {
-        const bool may_have_cause = !alert->probable_cause.empty() ||
-                                    (is_in_outage && alert->state == alerting::AlertState::pending);
-        return may_have_cause && !outlasts_its_cause(*alert);
-    });
     return faults;
 }
 
@@ -230,12 +220,15 @@ class PictureBuilder {
         for (const auto& [its_tier, nodes] : tiers_) {
             if (its_tier != tier && with_roles_as_one(its_tier) != tier) continue;
             for (const auto& node : nodes) {
+                // Without a quorum, a healthy member grants no session either.
+                if (tier == Tier::zookeeper && node.state != NodeState::down) continue;
                 if (does_not_answer(node)) gone.insert({tier, node.node});
                 if (node.state == NodeState::degraded) degraded.insert({tier, node.node});
             }
         }
         picture_.culprits.merge(gone.empty() ? degraded : gone);
-        if (is_firing_outage(alert)) tiers_at_fault_.insert(with_roles_as_one(tier));
+        if (alert.severity == invariants::Severity::critical)
+            tiers_at_fault_.insert(with_roles_as_one(tier));
     }
 
     const watch::ClusterSnapshot& cluster_;

@@ -8,20 +8,30 @@
 namespace druidwatch::simulation {
 namespace {
 
-/// "repair h1:8083; broker > historical affected"
-std::string describe_picture(const watch::Snapshot& snapshot, bool has_all_connections) {
-    using enum exporters::ConnectionState;
+exporters::Picture picture_in(const watch::Snapshot& snapshot) {
     const auto& cluster = snapshot.clusters.front();
     const analysis::Facts facts(cluster.view, snapshot.taken.mono);
-    const auto picture = exporters::picture_of(cluster, facts, exporters::node_rows(facts));
+    return exporters::picture_of(cluster, facts, exporters::node_rows(facts));
+}
+
+std::set<std::string> red_in(const exporters::Picture& picture) {
     std::set<std::string> repairs;
     for (const auto& [tier, node] : picture.culprits)
         repairs.emplace(node.empty() ? name_of(tier) : node);
-    std::string others;
     for (const auto& one : picture.connections) {
         for (const auto& [from, to] : one.cuts)
             repairs.insert(fmt::format("{} > {}", from.empty() ? name_of(one.from) : from,
                                        to.empty() ? name_of(one.to) : to));
+    }
+    return repairs;
+}
+
+/// "repair h1:8083; broker > historical affected"
+std::string describe_picture(const exporters::Picture& picture, bool has_all_connections) {
+    using enum exporters::ConnectionState;
+    const auto repairs = red_in(picture);
+    std::string others;
+    for (const auto& one : picture.connections) {
         if (one.state == affected || has_all_connections)
             others +=
                 fmt::format("; {} > {} {}", name_of(one.from), name_of(one.to), name_of(one.state));
@@ -72,8 +82,11 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
         tell(command.verb, "the agent does not run", world_.now);
     } else if (command.verb == "roll") {
         roll_.emplace(world_, *agent, servers_named(command.words, world_), report_);
+    } else if (command.verb == "picture" && command.lasts) {
+        looks_until_ = world_.now + *command.lasts;
     } else if (command.verb == "picture") {
-        tell("picture", describe_picture(*agent->snapshot(), !command.words.empty()), world_.now);
+        tell("picture", describe_picture(picture_in(*agent->snapshot()), !command.words.empty()),
+             world_.now);
     } else if (command.verb == "status") {
         tell("status", agent->snapshot()->clusters.front().health.sentence, world_.now);
     } else if (command.verb == "changes") {
@@ -94,6 +107,7 @@ void Operator::step(Agent* agent) {
     if (waiting_ == 0) checks_.clear();
     for (auto& check : checks_) check.step();
     if (rolling_restart_ && agent) rolling_restart_->step(*agent);
+    if (looks_until_ && agent) look_at_picture(*agent);
 }
 
 void Operator::leave_agent() {
@@ -107,6 +121,14 @@ void Operator::leave_agent() {
 void Operator::tell(std::string kind, std::string text, Time asked) {
     report_.tell(world_.now, fmt::format("{}: {}", kind, text));
     report_.outcomes.push_back({std::move(kind), std::move(text), asked});
+}
+
+void Operator::look_at_picture(const Agent& agent) {
+    if (world_.now % 500ms == 0ms) ever_red_.merge(red_in(picture_in(*agent.snapshot())));
+    if (world_.now < *looks_until_) return;
+    tell("ever red", ever_red_.empty() ? "nothing" : fmt::to_string(fmt::join(ever_red_, ", ")),
+         *std::exchange(looks_until_, {}));
+    ever_red_.clear();
 }
 
 void Operator::explain(const Words& alerts) {

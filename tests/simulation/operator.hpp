@@ -37,6 +37,7 @@ class Operator {
 
   private:
     void tell(std::string kind, std::string text, Time asked);
+    void look_at_picture(const Agent& agent);
     void explain(const Words& alerts);
     void begin_window(const Step& command, Agent& agent);
     void ask_whether_may_stop(const Words& words, Agent& agent);
@@ -48,6 +49,8 @@ class Operator {
     std::optional<RollCommand> roll_;
     std::list<CheckCommand> checks_;
     std::list<net::TaskHandle> questions_;
+    std::optional<Time> looks_until_;
+    std::set<std::string> ever_red_;
     int waiting_ = 0;  ///< commands without an answer
 };
 
