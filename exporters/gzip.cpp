@@ -5,11 +5,10 @@
 #include <stdexcept>
 
 #include <boost/beast/http/rfc7230.hpp>
+#include <zlib.h>
 
 #ifdef DRUIDWATCH_ISAL
 #include <isa-l/igzip_lib.h>
-#else
-#include <zlib.h>
 #endif
 
 namespace druidwatch::exporters {
@@ -17,6 +16,8 @@ namespace {
 
 namespace beast = boost::beast;
 namespace http = beast::http;
+
+constexpr int with_gzip_header = 16;
 
 /// Whether this parameter forbids an encoding: q=0, q=0.0 and so on. Every other weight allows it,
 /// also one that is not valid.
@@ -37,6 +38,22 @@ bool accepts_gzip(std::string_view accept_encoding) {
         if (coding == "*") any = allowed;
     }
     return any.value_or(false);
+}
+
+std::string gzip_tightly(std::string_view text) {
+    z_stream stream{};
+    if (deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, MAX_WBITS + with_gzip_header,
+                     MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) != Z_OK)
+        throw std::bad_alloc();
+    std::string packed(deflateBound(&stream, text.size()), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));
+    stream.avail_in = static_cast<uInt>(text.size());
+    stream.next_out = reinterpret_cast<Bytef*>(packed.data());
+    stream.avail_out = static_cast<uInt>(packed.size());
+    deflate(&stream, Z_FINISH);
+    packed.resize(stream.total_out);
+    deflateEnd(&stream);
+    return packed;
 }
 
 #ifdef DRUIDWATCH_ISAL
@@ -91,8 +108,6 @@ std::string gunzip(std::string_view packed, std::size_t size) {
 }
 
 #else
-
-constexpr int with_gzip_header = 16;
 
 struct Gzip::State {
     ~State() { deflateEnd(&stream); }

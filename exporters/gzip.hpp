@@ -30,6 +30,8 @@ class Gzip {
 };
 
 std::string gzip(std::string_view text);
+/// The result is a tenth smaller, and takes many times as long.
+std::string gzip_tightly(std::string_view text);
 /// Unpacks a result of `gzip`. `size` is the length of its text.
 std::string gunzip(std::string_view packed, std::size_t size);
 

@@ -49,6 +49,7 @@ constexpr std::array all_routes{
     Route{.path = "/api/v1/clusters/{name}", .answer = one_cluster, .has_past = true},
     Route{.path = "/api/v1/clusters/{name}/nodes/{node}", .answer = one_node, .has_past = true},
     Route{.path = "/api/v1/alerts", .answer = alerts, .has_past = true},
+    Route{.path = "/api/v1/state", .answer = whole_state, .has_past = true},
     Route{"/api/v1/ok-to-stop", ok_to_stop},
     Route{"/api/v1/maintenance", list_windows},
     Route{"/api/v1/maintenance/begin", begin_window, "POST"},
@@ -139,7 +140,9 @@ void compress(Response& response, const Request& request) {
     else
         vary->second += ", Accept-Encoding";
     if (!accepts_gzip(request.accept_encoding)) return;
-    response.body = gzip(response.body);
+    // A browser fetches a file with a tag only once.
+    const bool is_file = std::ranges::count(response.headers, "ETag", &Header::first) > 0;
+    response.body = is_file ? gzip_tightly(response.body) : gzip(response.body);
     response.headers.emplace_back("Content-Encoding", "gzip");
 }
 

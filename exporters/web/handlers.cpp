@@ -156,6 +156,11 @@ Response alerts(const Request&, const Context& context, std::string_view) {
                             : not_yet();
 }
 
+Response whole_state(const Request&, const Context& context, std::string_view) {
+    return context.snapshot ? json_response(whole_document(*context.snapshot, context.links))
+                            : not_yet();
+}
+
 Response history_of(const Request& request, const Context& context, std::string_view) {
     const auto query = read_history_query(request.query(), context.now.wall);
     if (!query) return error_response(400, query.error());

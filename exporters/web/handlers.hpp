@@ -21,6 +21,8 @@ Response one_cluster(const Request& request, const Context& context, std::string
 /// `path` is CLUSTER/nodes/NODE.
 Response one_node(const Request& request, const Context& context, std::string_view path);
 Response alerts(const Request& request, const Context& context, std::string_view name);
+/// The clusters and the alerts of one moment.
+Response whole_state(const Request& request, const Context& context, std::string_view name);
 Response events(const Request& request, const Context& context, std::string_view name);
 Response changes(const Request& request, const Context& context, std::string_view name);
 

@@ -48,8 +48,7 @@ def cpu_of_a_read(agent, reads):
         return cpu_seconds(agent) - before
 
     def read_document():
-        for path in ("clusters", "alerts"):
-            ask.get(f"{agent.url}/api/v1/{path}", timeout=10, headers={"Accept-Encoding": "gzip"})
+        ask.get(f"{agent.url}/api/v1/state", timeout=10, headers={"Accept-Encoding": "gzip"})
 
     return (cpu_while(read_document) - cpu_while(lambda: None)) / reads
 

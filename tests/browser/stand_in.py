@@ -103,20 +103,19 @@ class Handler(BaseHTTPRequestHandler):
             self.send(200, file.read_bytes(), mimetypes.guess_type(file)[0])
         elif self.server.refuses_login:
             self.send(401, b"Unauthorized", "text/plain")
-        elif not self.server.is_gone and self.server.before_answer(path):
-            self.answer([unquote(each) for each in path.split("/")[3:]])
+        else:
+            document = self.server.document  # a late answer is also old
+            if not self.server.is_gone and self.server.before_answer(path):
+                self.answer([unquote(each) for each in path.split("/")[3:]], document)
 
-    def answer(self, words):
-        document = self.server.document
+    def answer(self, words, document):
         if at := dict(parse_qsl(urlsplit(self.path).query)).get("at"):
             document = self.server.past | {"taken": at}
         match words:
-            case ["clusters" | "alerts" as name]:
-                self.send(200, {key: document[key] for key in ("agent", "version", "taken", name)})
+            case ["state"]:
+                self.send(200, document)
             case ["clusters", cluster, "nodes", node]:
                 self.send(200, self.server.node(cluster, node))
-            case ["events"]:
-                self.send(200, f"retry: 1000\n\ndata: {json.dumps(document)}\n\n".encode(), "text/event-stream")
             case ["changes"]:
                 self.stream_changes()
             case _:

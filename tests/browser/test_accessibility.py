@@ -33,7 +33,7 @@ class Axe(unittest.TestCase):
             page.run("document.querySelector('.node').click()")
             page.wait("document.querySelectorAll('#questions tr').length > 0")
             self.assertEqual(axe.complaints(page), [])
-            page.run("document.querySelector('#node').close()")
+            page.press("Escape")
             page.click("#incident-link")
             page.wait("document.querySelector('#report-steps li')")
             self.assertEqual(axe.complaints(page), [])

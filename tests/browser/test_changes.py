@@ -146,7 +146,10 @@ class Incident(unittest.TestCase):
             self.assertRegex(first, r"(?s)^ZooKeeper can't write.*14:01:50 GMT\+1, for 30 s\s+<b>zk3</b>\s+No leader can be elected")
             self.assertRegex(second, r"(?s)^Two Coordinators lead at once.*14:02:20 GMT\+1, for 7 min 0 s\s+m2:8081\s+\w")
             self.assertNotIn("Probable cause", page.text("#report"))
-            self.assertTrue(any("clusters?at=2026-11-23T13:02:22" in url for url in page.requested), "the picture is of the worse fault")
+            self.assertTrue(any("state?at=2026-11-23T13:02:22" in url for url in page.requested), "the picture is of the worse fault")
+            with page.page.expect_request("**/state?at=2026-11-23T13:01:5*"):
+                page.click("#report-moments a")
+            self.assertIn("ZooKeeper can't write", page.text("#report-moments [aria-current]"))
             self.assertEqual(page.run("document.querySelector('#report').scrollWidth - document.querySelector('#report').clientWidth"), 0)
             self.assertEqual(axe.complaints(page), [])
 

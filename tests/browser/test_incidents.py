@@ -23,6 +23,8 @@ RECOVERING = """(() => {
     seen.state.showPast(doc);
 })()"""
 
+FIRST_STEP = "The first step at that time: "  # these two scripts show their document as a past moment
+
 
 def await_text(page, selector, text):
     page.wait(f"document.querySelector({selector!r})?.checkVisibility() && "
@@ -42,7 +44,7 @@ class FirstScreen(unittest.TestCase):
             self.assertLess(parts[0]["bottom"], incident["top"])
             self.assertLess(incident["bottom"], nodes[0]["top"])
             self.assertLessEqual(max(box["bottom"] for box in nodes), 900)
-            self.assertEqual(page.text().count("First:"), 1)
+            self.assertEqual(page.text().count(FIRST_STEP), 1)
             self.assertNotIn("Another node leads", page.text("#wrong"))
             self.assertEqual(page.text("#notes-title"), "For your information (1)")
             page.resize(360, 740)
@@ -54,12 +56,12 @@ class FirstScreen(unittest.TestCase):
             step_for_zookeeper = page.text("#first-step")
             page.run(RECOVERING % 1)
             await_text(page, "#wrong", "recovering since")
-            self.assertRegex(page.text("#first-step"), "^First: ")
+            self.assertRegex(page.text("#first-step"), FIRST_STEP)
             self.assertNotEqual(page.text("#first-step"), step_for_zookeeper)
             page.run(RECOVERING % 100)
             await_text(page, "#loss", "Requests work again.")
             self.assertNotIn("broken", page.text("#parts"))
-            self.assertNotIn("First:", page.text())
+            self.assertNotIn(FIRST_STEP, page.text())
 
     def test_follows_the_fault_and_not_the_alert_that_is_kept_open(self):
         with page_of("two-leaders-repaired", 150) as (page, _):
@@ -79,8 +81,9 @@ class Month(unittest.TestCase):
             await_text(page, "#figures", "%")
             await_text(page, "#incidents", "ZooKeeper can't write. It lasted 42 s. Parts: ZooKeeper.")
             self.assertRegex(page.text("#figures [data-key=queries] .words"),
-                             r"^98\.48\d % of 22 h 0 min · unknown for 20 min · in maintenance for 30 min · not recorded for 29 days$")
+                             r"^100 % of 21 h 40 min · unknown for 20 min · in maintenance for 30 min · not recorded for 29 days$")
             self.assertEqual(page.run("document.querySelectorAll('#figures [data-key=queries] .unseen:empty').length"), 29)
+            self.assertIn("Queries: 100 % of the known 21 h 40 min. Not known for 29 d", page.text("#month-verdicts"))
             page.requested.clear()
             with page.page.expect_response("**/availability?*from=*"):
                 page.run("seen.state.latest.clusters[0].parts.data = 'unknown', seen.state.redraw(), 0")

@@ -1,4 +1,7 @@
 """The page never mixes two clusters or two moments."""
+import random
+import threading
+import time
 import unittest
 
 from stand_in import await_text, page_with
@@ -10,7 +13,7 @@ WATCH = """new MutationObserver(() => {
     const text = (selector) => document.querySelector(selector)?.textContent ?? '';
     const [, cluster, state] = text('#sentence').match(/^(\\w+) is (healthy|broken)/) ?? [];
     if (!cluster) return;
-    const parts = ['#clusters [aria-current]', '#alerts', '#incident:not([hidden])', '#node[open]'].map(text).join(' ');
+    const parts = ['#clusters [aria-current] .name', '#alerts', '#incident:not([hidden])', '#node[open]'].map(text).join(' ');
     const hasOther = parts.includes(cluster === 'billing' ? 'search' : 'billing');
     const hasAlert = Boolean(document.querySelector('#alerts .critical'));
     const advisesInThePast = text('#node[open] #node-moment:not([hidden])') && text('#node-stop');
@@ -20,23 +23,49 @@ WATCH = """new MutationObserver(() => {
 
 
 class Clusters(unittest.TestCase):
-    def test_a_fault_between_the_answers_about_clusters_and_alerts_is_shown_by_both(self):
-        with page_with({"billing": None}) as (page, agent):
-            def break_before_alerts(path):
-                if path.endswith("/alerts") and not agent.faults["billing"]:
-                    agent.faults["billing"] = "critical"
-                    agent.publish()
-                return True
+    def test_with_several_clusters_each_has_a_line_until_one_is_chosen(self):
+        with page_with(TWO) as (page, _):
+            self.assertRegex(page.text("#clusters"), r"(?s)^search.*is broken\..*billing.*is healthy\.$")
+            page.click("#clusters a[href='#billing']")
+            await_text(page, "#sentence", "billing is healthy")
+            self.assertNotIn("is broken", page.text("#clusters"))
 
-            page.run(WATCH)
-            agent.before_answer = break_before_alerts
-            agent.publish()
-            await_text(page, "#sentence", "billing is broken")
-            self.assertIsNone(page.run("sessionStorage.mixed"))
+    def test_on_a_phone_the_culprit_is_on_the_first_screen(self):
+        with page_with({f"c{number}": None for number in range(11)} | TWO, width=390, height=844) as (page, _):
+            self.assertEqual(page.text("#to-repair"), "To repair: b1:8082.")
+            self.assertLess(page.run("document.querySelector('#to-repair').getBoundingClientRect().bottom"), 844)
+
+    def test_a_first_step_needs_a_confirmed_fault_of_the_present(self):
+        with page_with(TWO) as (page, agent):
+            await_text(page, "#first-step", "First: Read its log.")
+            page.run("seen.state.latest.alerts[0].state = 'pending', seen.state.redraw(), 0")
+            self.assertEqual(page.text("#first-step"), "This is not confirmed yet.")
+            page.open(agent.url + "?at=2026-01-01T00:00:00Z")
+            await_text(page, "#first-step", "The first step at that time: Read its log.")
+            page.click("#now")
+            await_text(page, "#first-step", "First: Read its log.")
+            agent.is_gone = True
+            page.wait("document.querySelector('#first-step').hidden")
+
+    def test_alerts_of_two_data_sources_are_told_apart(self):
+        with page_with(TWO) as (page, _):
+            page.run("""seen.state.latest.alerts = ['ads', 'bills'].map((datasource) => ({...seen.state.latest.alerts[0], node: '', datasource})),
+                seen.state.redraw(), seen.state.redraw(), 0""")
+            self.assertEqual(page.run("[...document.querySelectorAll('#alerts .title')].map((each) => each.innerText)"),
+                             ["Queries of search fail: ads", "Queries of search fail: bills"])
+
+    def test_a_reload_keeps_the_place_on_the_page(self):
+        with page_with(TWO) as (page, agent):
+            page.run("scrollTo(0, document.body.scrollHeight - 1000), 0")
+            page.wait("history.state?.scrollY > 0")
+            place = page.run("scrollY")
+            agent.before_answer = lambda _: not time.sleep(1)
+            page.page.reload()
+            page.wait(f"Math.abs(scrollY - {place}) < 2")
 
     def test_back_shows_the_worst_cluster_without_a_new_document(self):
         with page_with(TWO) as (page, _):
-            page.page.route("**/api/v1/clusters", lambda route: None)  # the request hangs
+            page.page.route("**/api/v1/state", lambda route: None)  # the request hangs
             page.click("#clusters a[href='#billing']")
             await_text(page, "#sentence", "billing is healthy")
             page.page.go_back()
@@ -65,6 +94,45 @@ class Clusters(unittest.TestCase):
             page.page.route("**/incidents?*limit=1&*", lambda route: route.fulfill(json={"incidents": [incident]}))
             page.page.reload()
             await_text(page, "#loss", "It is not known yet what users lose.")
+
+
+class LateAnswers(unittest.TestCase):
+    def test_no_screen_mixes_two_clusters_or_two_moments(self):
+        for seed in (1, 2):
+            with self.subTest(seed), page_with(TWO) as (page, agent):
+                self.play(seed, page, agent)
+                self.assertIsNone(page.run("sessionStorage.mixed"))
+                self.assertGreater(int(page.run("sessionStorage.screens")), 20)
+
+    def play(self, seed, page, agent):
+        clicks, network, lock = random.Random(seed), random.Random(seed), threading.Lock()
+
+        def delay_or_lose(_):
+            with lock:
+                seconds, arrives = network.choice((0, 0, 0.1, 0.4)), network.random() > 0.1
+            time.sleep(seconds)
+            return arrives
+
+        def change_a_cluster():
+            agent.faults[clicks.choice(list(TWO))] = clicks.choice((None, "critical"))
+            agent.publish()
+
+        def click(selector):
+            page.run(f"document.querySelector({selector!r})?.click(), 0")
+
+        def go_to(query):
+            page.run(f"history.pushState(null, '', '{query}' + location.hash), dispatchEvent(new Event('popstate'))")
+
+        actions = (change_a_cluster, change_a_cluster, lambda: click(f"#clusters a[href='#{clicks.choice(list(TWO))}']"),
+                   lambda: click("#picture button.node"), lambda: click("#close"), lambda: click("#now"),
+                   lambda: go_to(f"?at=2026-01-0{clicks.randint(1, 9)}T00:00:00Z"), lambda: go_to("?node=b1:8082"),
+                   lambda: page.run("location.href.endsWith('/') || history.back(), 0"), page.page.reload)
+        page.context.add_init_script(WATCH)
+        page.run(WATCH)
+        agent.before_answer = delay_or_lose
+        for _ in range(60):
+            clicks.choice(actions)()
+            page.page.wait_for_timeout(clicks.choice((20, 100, 300)))
 
 
 if __name__ == "__main__":

@@ -38,6 +38,7 @@ class Answers(unittest.TestCase):
                 described = Description(server.url)
                 known = described.check("/api/v1/clusters")
                 described.check("/api/v1/alerts")
+                described.check("/api/v1/state")
                 described.check("/sd/v1/targets")
                 name = known["clusters"][0]["name"]
                 described.check(f"/api/v1/clusters/{name}")

@@ -32,13 +32,13 @@ class Sentence(unittest.TestCase):
 
     def test_has_the_same_age_as_the_alert_while_no_document_comes(self):
         with page_of("two-leaders") as (page, _):
-            page.page.route("**/api/v1/clusters", lambda route: None)  # the request hangs
+            page.page.route("**/api/v1/state", lambda route: None)  # the request hangs
             page.wait("document.querySelector('#sentence').innerText.endsWith('for 19 s.') && "
                       "document.querySelector('#alerts .since').innerText.endsWith('(19 s)')")
 
     def test_of_a_healthy_cluster_has_spares_month_and_last_incident_on_the_first_screen_of_a_phone(self):
         with page_of("healthy", **PHONE) as (page, _):
-            page.wait("document.querySelector('#glance').innerText.match(/% for Queries.*It lasted 3 min/s)")
+            page.wait("document.querySelector('#glance').innerText.match(/Queries: 100 % of the known.*It lasted 3 min/s)")
             self.assertIn("Spare: 1 ZooKeeper member", page.text("#verdict.healthy"))
             self.assertLess(page.run("document.querySelector('#verdict').getBoundingClientRect().bottom"), PHONE["height"])
 
@@ -250,7 +250,7 @@ class Tabs(unittest.TestCase):
             shown = page.run("seen.clock.taken")
             newer = f"fetch('api/v1/alerts').then((it) => it.json()).then((it) => Date.parse(it.taken) > {shown})"
             wait.for_server(lambda: page.run(newer), "a newer snapshot is there")
-            with page.page.expect_request("**/api/v1/clusters"):
+            with page.page.expect_request("**/api/v1/state"):
                 page.page.clock.run_for(31_000)
             self.assertEqual(page.run("document.title"), "production is healthy. · druidwatch")
             server.stop()
@@ -274,11 +274,11 @@ class Traffic(unittest.TestCase):
                 const timer = setInterval(() => seen.stream.dispatchEvent(new Event('changed')), 50);
                 setTimeout(() => { clearInterval(timer); done(); }, 2500);
             })""")
-            self.assertIn(len([url for url in page.requested if url.endswith("/clusters")]), (1, 2, 3))
+            self.assertIn(len([url for url in page.requested if url.endswith("/state")]), (1, 2, 3))
 
     def test_a_document_that_does_not_arrive_makes_the_page_stale(self):
         with page_of("healthy") as (page, _):
-            page.page.route("**/api/v1/clusters", lambda route: None)  # the request hangs
+            page.page.route("**/api/v1/state", lambda route: None)  # the request hangs
             page.run("""seen.stream.dispatchEvent(new Event('changed')), setInterval(() => seen.stream.dispatchEvent(
                 new MessageEvent('pulse', {data: JSON.stringify({taken: seen.state.latest.taken})})), 1000), 0""")
             page.wait("document.body.classList.contains('stale')")

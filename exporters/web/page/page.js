@@ -4,7 +4,7 @@
 import {byId, setText} from "./modules/elements.js";
 import {clock, refreshAges} from "./modules/time.js";
 import {alertsOf, chooseByHash, currentCluster, latest, shown, updates} from "./modules/state.js";
-import {follow} from "./modules/live.js";
+import {follow, isStale} from "./modules/live.js";
 import {followNode} from "./modules/node.js";
 import {drawPicture} from "./modules/picture.js";
 import {drawWrong} from "./modules/alerts.js";
@@ -16,9 +16,10 @@ import {drawWindows} from "./modules/window.js";
 import {drawParts} from "./modules/parts.js";
 import {drawIncident, followIncident} from "./modules/incident.js";
 import {followMonth} from "./modules/month.js";
-import {followReport} from "./modules/report.js";
+import {drawReport, followReport} from "./modules/report.js";
 import {followMoment} from "./modules/past.js";
 import {keepFocus} from "./modules/focus.js";
+import "./modules/scroll.js";
 import "./modules/theme.js";
 
 function draw() {
@@ -58,11 +59,22 @@ function lookUp() {
   followMonth(cluster);
 }
 
+let wasStale = false;
+
+/** Each part withdraws its advice while the agent is gone. */
+function followLiveness() {
+  drawLiveness();
+  if (wasStale === isStale()) return;
+  wasStale = isStale();
+  draw();
+  drawReport();
+}
+
 updates.addEventListener("shown", draw);
 window.addEventListener("popstate", chooseByHash);
 chooseByHash();
 follow(() => {
-  drawLiveness();
+  followLiveness();
   if (!latest) setText(byId("sentence"), "The agent has no data yet.");
 });
-setInterval(() => { refreshAges(); drawLiveness(); lookUp(); keepFocus(); }, 500);
+setInterval(() => { refreshAges(); followLiveness(); lookUp(); keepFocus(); }, 500);

@@ -158,11 +158,17 @@ Response answer_for_query(const EmbeddedFile& file, std::string_view folder, boo
         served.cluster = name;
         served.query = fmt::format("?{}", request.query());
     }
-    if (served.cluster != name)
+    if (served.cluster == name) return answer(served, as_text, "../../");
+    if (as_text)
         return error_response(404, fmt::format("no cluster is called {}; without a cluster, you "
                                                "get the runbook with example names",
                                                name));
-    return answer(served, as_text, "../../");
+    served.body.insert(served.body.find('\n'),
+                       "\n\n**This agent does not watch the cluster that the link names.** You see "
+                       "example names.");
+    auto page = answer(served, false, "../../");
+    page.status = 404;
+    return page;
 }
 
 }  // namespace

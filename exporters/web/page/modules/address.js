@@ -1,5 +1,5 @@
 // What the page's URL names besides the cluster: `?incident=ID`, a past moment as `?at=TIME`, and an open node as `?node=NAME`.
-// A node from the picture of an incident has its own moment, `node_at`.
+// The picture of an incident is that of one `fault`. A node from this picture has its own moment, `node_at`.
 
 import {currentCluster} from "./state.js";
 
@@ -14,10 +14,16 @@ export function addressOf(parameters, cluster = currentCluster()?.name ?? "") {
 /** The page a second after an event, when its consequences are known. */
 export const addressAfter = (at, cluster) => addressOf({at: new Date(Date.parse(at) + 1000).toISOString()}, cluster);
 
+/** The URL of what is behind a node's dialog, with these parameters. */
+export function addressWith(parameters, cluster) {
+  const kept = {at: named("at"), incident: named("incident"), fault: "incident" in parameters ? null : named("fault")};
+  return addressOf({...kept, ...parameters}, cluster);
+}
+
 /** Puts what the page shows into the URL, and into the browser's history. */
 export function remember(name, value) {
   if (named(name) === value) return;
-  history.pushState(null, "", addressOf({at: named("at"), incident: named("incident"), [name]: value}));
+  history.pushState(null, "", addressWith({[name]: value}));
 }
 
 /** Does not load the page again. The modules follow the address as they follow the Back button. */

@@ -4,6 +4,7 @@ import {byId, element, part, reconcile, setLines, setShape, setText, shape, show
 import {ago, clock, clockTime, duration, setTime} from "./time.js";
 import {SEVERITY_SHAPES, TIERS, alertKey} from "./names.js";
 import {isFault, redraw} from "./state.js";
+import {isStale} from "./live.js";
 
 const EVIDENCE_OPEN = 6;
 const ALERTS_SHOWN = 10;  // in one list, until a person wants to see all
@@ -65,7 +66,7 @@ function setLink(link, href, about) {
 export function titleOf(alert) {
   const summary = alert.summary.replace(/\.$/, "");
   const tier = TIERS[alert.tier] || alert.tier;
-  const where = (!isKept(alert) && alert.node) || (summary.toLowerCase().includes(tier.toLowerCase()) ? "" : tier);
+  const where = (!isKept(alert) && (alert.node || alert.datasource)) || (summary.toLowerCase().includes(tier.toLowerCase()) ? "" : tier);
   return where ? `${summary}: ${where}` : summary;
 }
 
@@ -166,11 +167,19 @@ function drawAlerts(list, trees, above = []) {
 export function worstFault(alerts) {
   const faults = alerts.filter((each) => isFault(each) && each.druid_cluster && !each.in_maintenance);
   const outages = faults.filter((each) => each.severity === "critical" && !each.recovering_since);
-  return asTrees(outages.length ? faults.filter((each) => !each.recovering_since) : faults)[0]?.alert;
+  const current = outages.length ? faults.filter((each) => !each.recovering_since) : faults;
+  // A suspicion comes first only if it is more severe than each finding.
+  const firing = current.filter((each) => each.state === "firing");
+  return asTrees(firing[0]?.severity === current[0]?.severity ? firing : current)[0]?.alert;
 }
 
-/** A fault that is recovering needs no repair. */
-export const firstStepOf = (alert) => !alert?.recovering_since && alert?.first_step;
+/** What to do about the alert. A pending alert may blame the wrong node, and a fault that is recovering needs no repair. */
+export function adviceFor(alert, isPast = clock.past !== null) {
+  if (!alert || alert.recovering_since) return "";
+  if (alert.state === "pending") return isPast ? "This was not confirmed yet." : "This is not confirmed yet.";
+  if (!isPast && isStale()) return "";
+  return alert.first_step && `${isPast ? "The first step at that time" : "First"}: ${alert.first_step}`;
+}
 
 const alone = (alert) => ({alert, consequences: []});
 

@@ -27,40 +27,17 @@ export function apiPath(name, parameters) {
   return `api/v1/${name}?${given.join("&")}`;
 }
 
-/** Gives the agent's answer to `parse`, or throws the agent's error. `stop` ends the request. */
-async function read(path, stop, parse) {
+/** Returns the agent's answer, or throws the agent's error. `stop` ends the request. */
+export async function readJson(path, stop) {
   const late = setTimeout(() => stop.abort(new Error("the agent does not answer")), READ_TIMEOUT_MS);
   try {
     const answer = await askWhenFree(path, stop.signal);
     if (!answer.ok) throw Object.assign(new Error((await answer.json()).error), {status: answer.status});
-    return await parse(answer);
+    return await answer.json();
   } finally {
     clearTimeout(late);
   }
 }
 
-export const readJson = (path, stop) => read(path, stop, (answer) => answer.json());
-
-/** Reads the first message of an event stream, and closes the stream. */
-async function firstMessage(answer) {
-  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
-  for (let text = ""; ;) {
-    const {value, done} = await reader.read();
-    if (done) throw new Error("the agent has ended its answer");
-    text += value;
-    const message = value.includes("\n") && text.match(/(?:^|\n)data: ([^\n]*)\n/);
-    if (!message) continue;
-    await reader.cancel();
-    return JSON.parse(message[1]);
-  }
-}
-
-/** The document of the page, as of now or of another time. Its clusters and its alerts are of the same moment. */
-export async function readDocument(ms = null, stop = new AbortController()) {
-  // One after the other: the agent keeps one past moment.
-  const clusters = await readJson(`api/v1/clusters${asOf(ms)}`, stop);
-  const alerts = await readJson(`api/v1/alerts${asOf(ms)}`, stop);
-  if (ms !== null || clusters.taken === alerts.taken) return {...clusters, ...alerts};
-  // In an outage, a second try would often differ again. A message of this stream has both, but is not compressed.
-  return read("api/v1/events", stop, firstMessage);
-}
+/** The document of the page, as of now or of another time. */
+export const readDocument = (ms = null, stop = new AbortController()) => readJson(`api/v1/state${asOf(ms)}`, stop);

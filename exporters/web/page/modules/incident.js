@@ -7,7 +7,7 @@ import {incidentTitle} from "./names.js";
 import {apiPath} from "./api.js";
 import {addressOf} from "./address.js";
 import {alertsOf, currentCluster, faultsOf, shown} from "./state.js";
-import {firstStepOf, titleOf, worstFault} from "./alerts.js";
+import {adviceFor, titleOf, worstFault} from "./alerts.js";
 import {Lookup} from "./lookup.js";
 
 const NODES_SHOWN = 6;
@@ -42,20 +42,23 @@ function lossOf({impact}, {parts}, worst) {
     ? "An outage is over. Its incident ends if that lasts." : "It is not known yet whether the outage is over.";
 }
 
-function nodesOf({nodes = []}) {
+/** The red nodes of the picture. On a phone, the picture begins below the first screen. */
+function culpritsOf({picture: {culprits}}) {
+  const nodes = [...new Set(culprits.map((each) => each.node).filter(Boolean))];
   const more = nodes.length > NODES_SHOWN ? ` and ${nodes.length - NODES_SHOWN} more` : "";
-  return nodes.length ? ` Nodes: ${nodes.slice(0, NODES_SHOWN).join(", ")}${more}.` : "";
+  return nodes.length > 0 && `To repair: ${nodes.slice(0, NODES_SHOWN).join(", ")}${more}.`;
 }
 
 export function drawIncident(cluster) {
   if (!cluster) return;
   const incident = incidentShown();
-  // Only an alert names nodes here. Those of the incident may be repaired by now.
   const worst = worstFault(alertsOf(cluster));
   byId("incident").hidden = !incident && !worst;
   byId("incident-link").hidden = !incident;
   byId("incident-runbook").hidden = !worst;
-  showText(byId("first-step"), firstStepOf(worst) && `First: ${worst.first_step}`);
+  byId("glance-last").hidden = Boolean(incident);  // the list may not know yet that it is ending
+  showText(byId("first-step"), adviceFor(worst));
+  showText(byId("to-repair"), culpritsOf(cluster));
   if (!incident && !worst) return;
   byId("incident").className = worst && !worst.recovering_since ? worst.severity : "over";
   // An incident may have begun with another fault. This box tells of the same fault as the headline.
@@ -63,7 +66,7 @@ export function drawIncident(cluster) {
   setText(byId("incident-title"), `${isOutage ? "Incident: " : ""}${worst ? titleOf(worst) : incidentTitle(incident).replace(/\.$/, "")}`);
   setTime(byId("incident-since"), worst?.since ?? incident.began, (ms) => `since ${clockTime(ms)}`);
   showText(byId("loss"), incident && lossOf(incident, cluster, worst));
-  showText(byId("diagnosis"), worst && worst.description + (worst.node ? "" : nodesOf(worst)));
+  showText(byId("diagnosis"), worst?.description);
   if (incident) byId("incident-link").href = addressOf({incident: incident.id});
   if (worst) byId("incident-runbook").href = worst.runbook_url;
 }

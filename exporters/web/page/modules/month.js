@@ -1,6 +1,6 @@
 // The last 30 days: the availability of each part, and the incidents.
 
-import {byId, element, part, reconcile, setText, showText} from "./elements.js";
+import {byId, element, part, reconcile, setLines, setText, showText} from "./elements.js";
 import {clock, clockTime, duration} from "./time.js";
 import {PARTS, incidentTitle, timesInWords} from "./names.js";
 import {apiPath} from "./api.js";
@@ -60,30 +60,31 @@ function drawDays(list, times) {
   list.replaceChildren(...bars);
 }
 
-/** The top of a healthy page has the part with the lowest availability. */
-function drawLowest(parts) {
-  const shareOf = ([, times]) => times.availability_of_recorded;
-  const [lowest] = parts.filter((each) => shareOf(each) !== null).sort((a, b) => shareOf(a) - shareOf(b));
-  setText(byId("glance-month"), !lowest ? "no figure yet"
-    : shareOf(lowest) === 1 ? "100 % of the recorded time" : `${percent(shareOf(lowest))} for ${PARTS[lowest[0]]}, the lowest part`);
-  if (lowest) drawDays(byId("glance-days"), lowest[1]);
+/** The top of a healthy page has the first missed objective; else the part that users had least. */
+function drawGlance({verdicts, parts}) {
+  const shareOf = (each) => parts[each.part].availability;
+  const worst = verdicts.find((each) => each.verdict === "missed") ?? verdicts.toSorted((a, b) => shareOf(a) - shareOf(b))[0];
+  setText(byId("glance-month"), worst?.text ?? "no figure yet");
+  if (worst) drawDays(byId("glance-days"), parts[worst.part]);
   else byId("glance-days").replaceChildren();
 }
 
 function drawFigure(row, [, times]) {
   drawDays(part(row, "days"), times);
-  const share = times.availability_of_recorded;
-  const recorded = duration(1000 * (times.proved_seconds + times.broken_seconds + times.unknown_seconds));
+  const share = times.availability;
+  const known = duration(1000 * (times.proved_seconds + times.broken_seconds));
   const [figure, rest] = part(row, "words").children;
-  setText(figure, share === null ? "no figure" : `${percent(share)} of ${recorded}`);
+  setText(figure, share === null ? "no figure" : `${percent(share)} of ${known}`);
   setText(rest, ["", ...timesInWords((state) => 1000 * times[`${state}_seconds`])].join(" · "));
 }
 
 function drawAvailability() {
   const {found, error} = figures;
-  const parts = Object.entries(found?.clusters[0]?.parts ?? {});
-  reconcile(byId("figures"), parts, ([name]) => name, makeFigure, drawFigure);
-  drawLowest(parts);
+  const cluster = found?.clusters[0] ?? {verdicts: [], parts: {}};
+  reconcile(byId("figures"), Object.entries(cluster.parts), ([name]) => name, makeFigure, drawFigure);
+  setLines(byId("month-verdicts"), cluster.verdicts.map((each) => each.text));
+  showText(byId("month-accuracy"), found?.accuracy);
+  drawGlance(cluster);
   showText(byId("month-span"), found && `until ${clockTime(Date.parse(found.to))}; each bar is a day in UTC`);
   showText(byId("month-trouble"), error ? `The availability can't be read: ${error}.`
     : found?.source === "memory" && "The agent has no history on disk (storage.path), so it knows one day at most.");

@@ -66,4 +66,4 @@ export const SEVERITY_SHAPES = {critical: "cross", warning: "warning", info: "in
 
 export const incidentTitle = (incident) => incident.title || "The cause is not known.";
 
-export const alertKey = (alert) => [alert.druid_cluster, alert.tier, alert.alert, alert.node].join(" ");
+export const alertKey = (alert) => [alert.druid_cluster, alert.tier, alert.alert, alert.node, alert.datasource].join(" ");

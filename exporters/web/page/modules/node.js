@@ -5,7 +5,7 @@ import {byId, element, inWords, part, reconcile, setLines, setShape, setText, sh
 import {ago, clock, clockTime, setTime, utc} from "./time.js";
 import {TIERS} from "./names.js";
 import {asOf} from "./api.js";
-import {addressOf, go, named, remember} from "./address.js";
+import {addressWith, go, named, remember} from "./address.js";
 import {alertsOf, currentCluster, isFault} from "./state.js";
 import {whyStale} from "./live.js";
 import {Lookup} from "./lookup.js";
@@ -41,7 +41,7 @@ export function followNode() {
 /** `at` is a past moment, or null. */
 export function openNode(cluster, node, at = null) {
   const ownMoment = at === null || at === clock.past ? null : new Date(at).toISOString();
-  go(addressOf({at: named("at"), incident: named("incident"), node, node_at: ownMoment}, cluster));
+  go(addressWith({node, node_at: ownMoment}, cluster));
 }
 
 function close() {

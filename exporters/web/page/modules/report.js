@@ -3,21 +3,24 @@
 import {byId, element, reconcile, setText, showText} from "./elements.js";
 import {clockTime, duration} from "./time.js";
 import {PARTS, incidentTitle} from "./names.js";
-import {addressAfter, named, remember} from "./address.js";
+import {addressAfter, addressWith, named, remember} from "./address.js";
 import {alertsOf, latest} from "./state.js";
-import {firstStepOf, worstFault} from "./alerts.js";
+import {adviceFor, worstFault} from "./alerts.js";
+import {whyStale} from "./live.js";
 import {readDocument} from "./api.js";
 import {drawPicture} from "./picture.js";
 import {Lookup} from "./lookup.js";
 
 const report = new Lookup(drawReport);
+let faultShown = null;
 let pictured = null;  // {id, at, doc, error}: the state of the cluster during an incident that has ended
 
 export function followReport() {
   const id = named("incident");
   if (!id) return byId("report").close();
   report.follow({subject: id, path: `api/v1/incidents/${encodeURIComponent(id)}`, maxAgeMs: report.found?.ended ? 60000 : 5000});
-  if (byId("report").open) return;
+  if (byId("report").open && faultShown === named("fault")) return;
+  faultShown = named("fault");
   drawReport();
   byId("report").showModal();
 }
@@ -53,32 +56,52 @@ function drawFaults({faults, probable_cause: cause}) {
   reconcile(byId("fault-rows"), [...faults.entries()], ([index]) => String(index), makeFault, drawFault);
 }
 
-/** A second after the alert of the title's fault, or else the first critical one, has fired, the agent had its diagnosis. */
-function momentOf({title, faults, began, ended, alerts}) {
-  const worst = faults.find((each) => each.summary === title);
-  const first = alerts.find((each) => each.alert === worst?.alert && each.tier === worst.tier) ??
-    alerts.find((each) => each.severity === "critical") ?? alerts[0];
-  return Math.min(Date.parse(first?.fired ?? began) + 1000, Date.parse(ended));
+/** The fault that the address names by its place in the list; else the worst one. */
+const faultOf = ({faults, title}) => faults[named("fault")] ?? faults.find((each) => each.summary === title);
+
+/** A second after the alert of the fault has fired, the agent had its diagnosis. A short fault has no alert. */
+function momentOf({began, ended, alerts}, fault) {
+  const firesFor = (each) => each.alert === fault.alert && each.tier === fault.tier && !(Date.parse(each.resolved) < Date.parse(fault.began));
+  const alert = fault ? alerts.find(firesFor) : alerts.find((each) => each.severity === "critical") ?? alerts[0];
+  const confirmed = Math.max(Date.parse(alert?.fired ?? began), Date.parse(fault?.began ?? began));
+  return Math.min(confirmed + 1000, Date.parse(fault?.ended ?? ended));
 }
 
-function lookUpPicture(incident) {
-  const wanted = pictured = {id: incident.id, at: momentOf(incident)};
-  readDocument(wanted.at).then((doc) => { wanted.doc = doc; }, (error) => { wanted.error = error.message; }).then(drawReport);
+function lookUpPicture(id, at) {
+  const wanted = pictured = {id, at};
+  readDocument(at).then((doc) => { wanted.doc = doc; }, (error) => { wanted.error = error.message; }).then(drawReport);
+}
+
+function makeMoment() {
+  const item = element("li");
+  item.append(element("a", "inside"));
+  return item;
+}
+
+function drawMoments(incident) {
+  const faults = incident.ended && incident.faults.length > 1 ? incident.faults : [];
+  reconcile(byId("report-moments"), [...faults.entries()], ([index]) => String(index), makeMoment, ({firstChild: link}, [index, fault]) => {
+    setText(link, fault.summary);
+    link.href = addressWith({fault: String(index)});
+    link.ariaCurrent = fault === faultOf(incident) ? "true" : null;
+  });
 }
 
 function drawPictureOf(incident) {
-  if (incident.ended && pictured?.id !== incident.id) lookUpPicture(incident);
-  const {at, doc, error} = incident.ended ? pictured : {at: null, doc: latest};
+  const moment = incident.ended && momentOf(incident, faultOf(incident));
+  if (moment && (pictured?.id !== incident.id || pictured.at !== moment)) lookUpPicture(incident.id, moment);
+  const {at, doc, error} = moment ? pictured : {at: null, doc: latest};
   const cluster = doc?.clusters.find((each) => each.name === incident.druid_cluster);
   byId("report-picture").hidden = !cluster;
   setText(byId("report-moment"), error ? `The cluster of that time can't be shown: ${error}.`
     : at === null ? "The cluster now" : `The cluster at ${clockTime(at)}`);
+  drawMoments(incident);
   if (cluster) drawPicture(byId("report-picture"), cluster, alertsOf(cluster, doc), at);
 }
 
-function drawReport() {
+export function drawReport() {
   const incident = report.found;
-  showText(byId("report-trouble"), report.error && `This incident can't be read: ${report.error}.`);
+  showText(byId("report-trouble"), (!incident?.ended && whyStale()) || (report.error && `This incident can't be read: ${report.error}.`));
   setText(byId("report-title"), incident ? `Incident in ${incident.druid_cluster}: ${incidentTitle(incident)}` : "Incident");
   byId("report-body").hidden = !incident;
   if (!incident) return;
@@ -87,8 +110,7 @@ function drawReport() {
   const end = ended ? clockTime(Date.parse(ended)) : "now";
   const doubt = ended && !incident.is_end_proved ? ". The agent has no proof of the repair." : "";
   setText(byId("report-time"), `${clockTime(Date.parse(began))} to ${end} (${duration(1000 * incident.duration_seconds)})${doubt}`);
-  const step = !ended && firstStepOf(worstFault(alertsOf({name}, latest)));
-  showText(byId("report-step"), step && `First: ${step}`);
+  showText(byId("report-step"), !ended && adviceFor(worstFault(alertsOf({name}, latest)), false));
   drawFaults(incident);
   setText(byId("report-nodes"), incident.nodes.join(", ") || "none named");
   byId("report-no-loss").hidden = impact.length > 0;

@@ -40,6 +40,8 @@ export function currentCluster(doc = shown) {
   return doc.clusters.find((each) => each.name === chosen) || worstFirst(doc)[0]?.cluster;
 }
 
+export const hasChosen = () => chosen !== null;
+
 /** The name in the address, if the document has no such cluster. */
 export const missingCluster = () => shown.clusters.some((each) => each.name === chosen) ? null : chosen;
 

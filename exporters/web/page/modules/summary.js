@@ -3,7 +3,7 @@
 import {byId, element, part, reconcile, setShape, setText, shape, showText} from "./elements.js";
 import {ageing, clock, clockTime, duration} from "./time.js";
 import {alertKey} from "./names.js";
-import {currentCluster, latest, missingCluster, shown, worstFirst} from "./state.js";
+import {currentCluster, hasChosen, latest, missingCluster, shown, worstFirst} from "./state.js";
 import {worstFault} from "./alerts.js";
 import {isStale, whyStale} from "./live.js";
 
@@ -16,10 +16,11 @@ export function drawClusters() {
   const current = currentCluster();
   const missing = current && missingCluster();
   showText(byId("no-cluster"), missing && `No cluster is called "${missing}". You see ${current.name}.`);
+  byId("clusters").parentElement.classList.toggle("overview", !hasChosen() && shown.clusters.length > 1);
   const make = () => {
     const item = element("li");
     const link = element("a");
-    link.append(shape("check"), element("span", "name"), element("span", "for-ears"));
+    link.append(shape("check"), element("span", "name"), element("span", "for-ears"), element("span", "news"));
     item.append(link);
     return item;
   };
@@ -31,6 +32,7 @@ export function drawClusters() {
     link.firstChild.style.color = colour;
     setText(part(link, "name"), each.name);
     setText(part(link, "for-ears"), `, ${word}`);
+    setText(part(link, "news"), isStale() ? "" : newsOf(each));
     if (each === current) link.setAttribute("aria-current", "page");
     else link.removeAttribute("aria-current");
   });
@@ -41,6 +43,12 @@ function sentencesOf(cluster) {
   const all = cluster.sentence || `Nothing is known about ${cluster.name} yet.`;
   const [, first, rest] = all.match(/^(.*?[.!?])\s+(.*)$/s) || [null, all, ""];
   return [first, rest];
+}
+
+/** "has a Broker down": the headline without the name, and without an age that would not be renewed. */
+function newsOf(cluster) {
+  const headline = sentencesOf(cluster)[0].replace(cluster.fault_age?.text ?? "", "");
+  return headline.startsWith(`${cluster.name} `) ? headline.slice(cluster.name.length + 1) : headline;
 }
 
 export function drawVerdict(cluster, alerts) {
@@ -64,13 +72,16 @@ export function drawTab() {
   const text = isStale() ? `? stale: ${cluster.name}`
     : `${cluster.stands === false ? "✕ " : ""}${sentencesOf(cluster)[0]}`;
   setText(document.querySelector("title"), `${text} · druidwatch`);
-  drawIcon(isStale() ? null : cluster.stands);
+  drawIcon(isStale() ? "unknown" : worstFirst(latest).find((each) => each.cluster === cluster).standing);
 }
 
-function drawIcon(stands) {
-  const [colour, mark] = stands === false ? ["%23c11f2b", "M10 10l12 12m0-12l-12 12"] :
-    stands === null ? ["%23777", "M12 12a4 4 0 1 1 4 5v3"] :
-    ["%2317713a", "M9 17l5 5 9-12"];
+const ICONS = {
+  broken: ["%23c11f2b", "M10 10l12 12m0-12l-12 12"], unknown: ["%23777", "M12 12a4 4 0 1 1 4 5v3"],
+  warning: ["%238a5a00", "M16 8v10m0 6v1"], healthy: ["%2317713a", "M9 17l5 5 9-12"],
+};
+
+function drawIcon(standing) {
+  const [colour, mark] = ICONS[standing];
   const svg = "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'>" +
     `<circle cx='16' cy='16' r='16' fill='${colour}'/>` +
     `<path d='${mark}' fill='none' stroke='white' stroke-width='4' stroke-linecap='round'/></svg>`;

@@ -133,7 +133,8 @@ function makeLane(name) {
 }
 
 function drawLane(item, lane, {states, unseen}, view) {
-  const words = [lane && laneWords(lane, view.from, view.to), pastStates.found && stateWords(states, view.from, view.to)];
+  const isUnseen = unseen.some((each) => each.from <= view.from && view.to <= each.to);
+  const words = [lane && !isUnseen && laneWords(lane, view.from, view.to), pastStates.found && stateWords(states, view.from, view.to)];
   setText(part(item, "words"), words.filter(Boolean).join(" · "));
   drawSpans(part(item, "states"), [
     ...states.map((each) => ({...each, kind: `is-${each.state}`, text: "", title: PART_STATES[each.state]})),
@@ -214,12 +215,12 @@ function drawZoom(view) {
 const whereOf = (event) => event.isChange ? "Change" : event.window || event.acceptance ? "Maintenance" : TIERS[event.tier] || "Agent";
 
 function drawTable() {
-  const begin = zoomWindow().to - DAY;
-  const isShown = (event) => Date.parse(event.at) >= begin;
+  const {from: begin, to} = zoomWindow();
+  const isShown = (event) => Date.parse(event.at) >= begin && (zoom.end === null || Date.parse(event.at) <= to);
   const changes = knownChanges().map((each) => ({...each, text: textOf(each), isChange: true}));
   const events = [...knownEvents(), ...changes].filter(isShown).sort(oldestFirst);
   const count = events.length === 1 ? "1 event" : `${events.length} events`;
-  const isCut = (pastEvents.found?.more && knownEvents().every(isShown)) || lacksChanges(begin);
+  const isCut = (pastEvents.found?.more && knownEvents().every((event) => Date.parse(event.at) >= begin)) || lacksChanges(begin);
   setText(byId("events-title"), `As a table: ${count}${isCut ? ", the newest" : ""}`);
   const make = () => {
     const row = element("tr");

@@ -58,7 +58,9 @@ TEST_CASE("with the diagnosis, a runbook begins with the repair of the culprit")
                Contains("href=\"?cluster=production\"") && Contains("ssh master2"));
     CHECK_THAT(served.get("role/NoLeader?cluster=production").body,
                Contains("href=\"../zookeeper/QuorumLost?cluster=production\""));
-    CHECK(served.get("role/NoLeader?cluster=other").status == 404);
+    const auto of_other = served.get("role/NoLeader?cluster=other");
+    CHECK(of_other.status == 404);
+    CHECK_THAT(of_other.body, Contains("does not watch the cluster") && Contains("Diagnosis"));
 }
 
 TEST_CASE("without fresh evidence, a command that stops a node names none") {
