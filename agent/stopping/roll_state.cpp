@@ -39,8 +39,9 @@ void add_window(RollState& state, const analysis::Facts& facts, const watch::Sna
     if (window == snapshot.command_windows.end()) return;
     const auto now = snapshot.taken;
     state.is_window_open = now.wall < window->to;
-    state.are_nodes_back = !state.is_window_open && window->awaited.empty();
     state.awaited = still_awaited(facts, window->awaited, now + (window->from - now.wall));
+    // A window may reach its end while it only waits for the alerts of its nodes to resolve.
+    state.are_nodes_back = !state.is_window_open && state.awaited.empty();
     state.window_ended_by = window->ended_by;
 }
 

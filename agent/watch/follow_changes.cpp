@@ -130,7 +130,12 @@ void ChangeFollower::follow_return(SeenProcess& process, const auto& node) const
                       : process.state == State::stopped;
     const auto last_return = process.returned_at.value_or(view_.started.mono);
     if constexpr (requires { node.ruok; }) {
-        is_new = is_new || !node.new_session.timeline().since_restart().contains(last_return);
+        // A member may listen again within a second, so one check or none may have been refused.
+        const auto since_restart = node.new_session.timeline().since_restart() &
+                                   node.ruok.timeline().since_restart() &
+                                   node.state.timeline().since_restart();
+        is_new = is_new || !since_restart.contains(last_return) ||
+                 node.trends.restarted_at > last_return;
     } else if constexpr (requires { node.state; }) {
         const auto* state = node.state.current(now_.mono);
         const auto before = state ? std::exchange(process.identity, state->identity) : "";

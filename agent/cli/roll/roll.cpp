@@ -268,12 +268,10 @@ net::Task<Trouble> Roll::await_return() {
         outside_.say("Back.");
         co_return std::nullopt;
     }
-    const auto why = !state.window_ended_by.empty()
-                         ? fmt::format("The window was ended by {}.", state.window_ended_by)
-                     : state.awaited.empty()
-                         ? "The window has ended before the agent saw the nodes come back."
-                         : fmt::format("Not back within {}:", human(settings_.length));
-    co_return std::string(trimmed(fmt::format("{} {}", why, fmt::join(state.awaited, " "))));
+    const auto why = state.window_ended_by.empty()
+                         ? fmt::format("Not back within {}:", human(settings_.length))
+                         : fmt::format("The window was ended by {}.", state.window_ended_by);
+    co_return fmt::format("{} {}", why, fmt::join(state.awaited, " "));
 }
 
 net::Task<Trouble> Roll::await_health() {

@@ -36,7 +36,11 @@ void QueueProgress::add(const QueueCounters& counters, Monotonic now) {
 void MemberTrends::add(const ServerState& state, const ServerState* before,
                        milliseconds max_latency, Monotonic now) {
     const bool has_restarted = before && state.latency_count < before->latency_count;
-    if (has_restarted || (before && before->mode != state.mode)) *this = {};
+    if (has_restarted || (before && before->mode != state.mode))
+        *this = {.last_queued = last_queued, .restarted_at = restarted_at};
+    if (const auto queued = state.log_queue.queued;
+        queued && queued < std::exchange(last_queued, queued))
+        restarted_at = now;
     log.add(state.log_queue, now);
     requests.add(state.request_queue, now);
     if (!before) return;

@@ -33,6 +33,11 @@ struct MemberTrends {
     QueueProgress requests{};
     std::optional<Monotonic> digest_differed_at{};
 
+    // These two outlast a change of the mode, because an election resets no queue's counter.
+    std::optional<double> last_queued{};
+    /// When that counter was last seen to fall. A restart may be too short for any check to fail.
+    std::optional<Monotonic> restarted_at{};
+
     /// `before`: the answer before; nullptr if there is none.
     void add(const ServerState& state, const ServerState* before, milliseconds max_latency,
              Monotonic now);
