@@ -17,6 +17,7 @@ def annotations_of(rule):
     """The annotations that the rule's alert has in the tests of `every_row`."""
     words = SENTENCES.search(rule)
     text = words["description"].replace("{{ $labels.druid_cluster }}", every_row.CLUSTER)
+    text = text.replace("{{ with $labels.datasource }}: {{ . }}{{ end }}", "")  # their series have no data source
     return {"summary": words["summary"].replace("''", "'"),
             "description": text.replace("{{ $labels.node }}", every_row.NODE).replace("''", "'"),
             "runbook_url": f"{every_row.EXTERNAL_URL}/runbooks/{words['runbook']}"}

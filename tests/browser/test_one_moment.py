@@ -1,9 +1,9 @@
 """The page never mixes two clusters or two moments."""
 import random
 import threading
-import time
 import unittest
 
+from chromium import wait
 from stand_in import await_text, page_with
 
 TWO = {"billing": None, "search": "critical"}
@@ -49,7 +49,8 @@ class Clusters(unittest.TestCase):
 
     def test_alerts_of_two_data_sources_are_told_apart(self):
         with page_with(TWO) as (page, _):
-            page.run("""seen.state.latest.alerts = ['ads', 'bills'].map((datasource) => ({...seen.state.latest.alerts[0], node: '', datasource})),
+            page.run("""seen.state.latest.alerts = ['ads', 'bills'].map(
+                    (datasource) => ({...seen.state.latest.alerts[0], node: '', datasource})),
                 seen.state.redraw(), seen.state.redraw(), 0""")
             self.assertEqual(page.run("[...document.querySelectorAll('#alerts .title')].map((each) => each.innerText)"),
                              ["Queries of search fail: ads", "Queries of search fail: bills"])
@@ -59,7 +60,7 @@ class Clusters(unittest.TestCase):
             page.run("scrollTo(0, document.body.scrollHeight - 1000), 0")
             page.wait("history.state?.scrollY > 0")
             place = page.run("scrollY")
-            agent.before_answer = lambda _: not time.sleep(1)
+            agent.before_answer = lambda _: not wait.let_pass(1)
             page.page.reload()
             page.wait(f"Math.abs(scrollY - {place}) < 2")
 
@@ -110,7 +111,7 @@ class LateAnswers(unittest.TestCase):
         def delay_or_lose(_):
             with lock:
                 seconds, arrives = network.choice((0, 0, 0.1, 0.4)), network.random() > 0.1
-            time.sleep(seconds)
+            wait.let_pass(seconds)
             return arrives
 
         def change_a_cluster():

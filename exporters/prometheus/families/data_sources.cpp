@@ -146,7 +146,7 @@ Subject data_source_metrics() {
             },
         .introduction =
             "This chapter has at most 12 series for a data source with a stream, and 6 for one "
-            "without. Other chapters add 3 for its segments, 2 for each\nof its supervisors, and "
+            "without. Other chapters add 4 for its segments, 2 for each\nof its supervisors, and "
             "the series of each verdict and alert that names it or a supervisor.",
     };
 }
