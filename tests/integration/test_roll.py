@@ -8,9 +8,10 @@ import threading
 import unittest
 
 from lab import ask, wait
-from lab.agent import Agent
+from lab.agent import Agent, password_file
 from lab.openapi import Description
 from lab.place import Lab
+from lab.replication import Replication
 from lab.roll import DONE, LEFT_FOR_LAST, NOT_BEGUN, STOPPED, Programs, Roll, windows_of
 from lab.standin_druid import StandInDruid
 from side_by_side import SideBySide
@@ -198,6 +199,31 @@ class Hosts(unittest.TestCase):
                          [([host], host, "broker router", " ".join(map(node_of, one.urls))) for host, one in hosts.items()])
 
 
+@extended
+class QuickRestarts(unittest.TestCase):
+    """These real servers can restart between two polls. To make that certain, the agent stands still until they serve again."""
+
+    def restart_unseen(self, lab, server, **sections):
+        agent = Agent(lab, json.dumps({"clusters": [{"name": "lab", **sections}]})).start().await_ready()
+
+        def restart(_):
+            agent.freeze()
+            server.restart().await_ready()
+            agent.thaw()
+
+        with Programs(lab) as programs:
+            for _ in range(2):
+                with Roll(agent, server.address, "--wait=1m", "--for=90s", "--", programs.add("restart", restart)) as roll:
+                    self.assertEqual(roll.await_end(), DONE, roll.text)
+
+    def test_a_standby_database_is_back_although_no_poll_was_refused(self):
+        lab = self.enterContext(Lab(in_memory=True))
+        store = Replication(lab).start().await_streaming()
+        self.restart_unseen(lab, store.standbys[0], metadata_store={
+            "kind": store.kind, "password_file": str(password_file(lab.root)),
+            "nodes": [f"host=127.0.0.1 port={node.port} {store.words}" for node in store.nodes]})
+
+
 class Windows(WithStandIns):
     def test_a_window_ends_when_its_node_is_back_and_one_command_ends_all(self):
         cluster, broker, worker = self.cluster, self.cluster.brokers[0], self.cluster.workers[0]
@@ -227,7 +253,7 @@ class Windows(WithStandIns):
 
 
 def load_tests(loader, _tests, _pattern):
-    return SideBySide(loader, Runs, Hosts, Windows, pause=1)
+    return SideBySide(loader, Runs, Hosts, QuickRestarts, Windows, pause=1)
 
 
 if __name__ == "__main__":
