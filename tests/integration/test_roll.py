@@ -14,6 +14,8 @@ from lab.place import Lab
 from lab.replication import Replication
 from lab.roll import DONE, LEFT_FOR_LAST, NOT_BEGUN, STOPPED, Programs, Roll, windows_of
 from lab.standin_druid import StandInDruid
+from lab.znodes import Session
+from lab.zookeeper import Ensemble
 from side_by_side import SideBySide
 from stage import extended
 from standin_roll import HEALTHY, NOTICED, POLLS, RollingCluster, is_down, node_of
@@ -211,10 +213,17 @@ class QuickRestarts(unittest.TestCase):
             server.restart().await_ready()
             agent.thaw()
 
-        with Programs(lab) as programs:
-            for _ in range(2):
-                with Roll(agent, server.address, "--wait=1m", "--for=90s", "--", programs.add("restart", restart)) as roll:
-                    self.assertEqual(roll.await_end(), DONE, roll.text)
+        with Programs(lab) as programs, Roll(agent, server.address, "--for=90s", "--", programs.add("restart", restart)) as roll:
+            self.assertEqual(roll.await_end(), DONE, roll.text)
+
+    def test_a_zookeeper_follower_is_back_although_no_poll_was_refused(self):
+        lab = self.enterContext(Lab())
+        ensemble = Ensemble(lab).start().await_ready()
+        # As in production, the old process has written more than a new one writes in its first seconds.
+        with Session(ensemble.followers()[0].port) as session:
+            for number in range(500):
+                session.create(f"/used{number}")
+        self.restart_unseen(lab, ensemble.followers()[0], zookeeper={"ensemble": [one.address for one in ensemble.members]})
 
     def test_a_standby_database_is_back_although_no_poll_was_refused(self):
         lab = self.enterContext(Lab(in_memory=True))
