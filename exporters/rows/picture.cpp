@@ -208,6 +208,13 @@ class PictureBuilder {
             cut(Tier::master, Tier::ingestion, leader->node, worker);
     }
 
+    /// Without a quorum, a healthy member grants no session either. But it still answers `ruok`.
+    bool is_answering_member(const std::string& node) const {
+        return std::ranges::any_of(facts_.ensemble->members, [&](const auto& member) {
+            return member.asked->node == node && member.answers_at_all;
+        });
+    }
+
     /// The alert names no node. Then the culprits are the nodes of its tier that do not answer, or
     /// else those that do not work. If there are none, only an outage marks the whole tier: a
     /// warning may be about how the tier was built.
@@ -220,8 +227,7 @@ class PictureBuilder {
         for (const auto& [its_tier, nodes] : tiers_) {
             if (its_tier != tier && with_roles_as_one(its_tier) != tier) continue;
             for (const auto& node : nodes) {
-                // Without a quorum, a healthy member grants no session either.
-                if (tier == Tier::zookeeper && node.state != NodeState::down) continue;
+                if (tier == Tier::zookeeper && is_answering_member(node.node)) continue;
                 if (does_not_answer(node)) gone.insert({tier, node.node});
                 if (node.state == NodeState::degraded) degraded.insert({tier, node.node});
             }
