@@ -24,25 +24,30 @@ std::string host_of(const std::string& url) {
     return endpoint ? endpoint->host : url;
 }
 
-/// Whether druid.host of the master is localhost although the agent asks it on another host.
-bool calls_itself_localhost(const Master& master) {
-    const auto* reported = master.properties.last_answer();
-    if (!reported || !is_loopback(reported->answer->host)) return false;
-    // If the announced name localhost leads to this master, it runs on the agent's host. Then the
-    // name is right here.
-    const bool is_here = std::ranges::any_of(master.also, [](const auto& name) {
+/// If the announced name localhost leads to this process, it runs on the agent's host.
+bool runs_here(const cluster::Process& process) {
+    return std::ranges::any_of(process.also, [](const auto& name) {
         const auto endpoint = parse_endpoint(name);
         return endpoint && is_loopback(endpoint->host);
     });
-    return !is_here && !is_same_host(reported->answer->host, host_of(master.url));
 }
 
-/// On a single host, localhost is the right name for all of Druid's processes.
+/// Whether druid.host of the master is localhost although the agent asks it on another host.
+bool calls_itself_localhost(const Master& master) {
+    const auto* reported = master.properties.last_answer();
+    return reported && is_loopback(reported->answer->host) && !runs_here(master) &&
+           !is_same_host(reported->answer->host, host_of(master.url));
+}
+
+/// On a single host, localhost is the right name for all of Druid's processes. The configuration
+/// may call that host by several names.
 bool is_on_one_host(const ClusterView& view) {
+    const auto& druid = *view.druid;
     std::set<std::string> hosts;
-    for (const auto& master : view.druid->masters) hosts.insert(host_of(master.url));
-    for (const auto& broker : view.druid->brokers) hosts.insert(host_of(broker.url));
-    return hosts.size() == 1;
+    for (const auto& master : druid.masters) hosts.insert(host_of(master.url));
+    for (const auto& broker : druid.brokers) hosts.insert(host_of(broker.url));
+    return hosts.size() == 1 || (!hosts.empty() && std::ranges::all_of(druid.masters, runs_here) &&
+                                 std::ranges::all_of(druid.brokers, runs_here));
 }
 
 std::ptrdiff_t nodes_of(const cluster::DruidView& druid, Tier tier) {

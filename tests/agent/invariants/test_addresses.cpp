@@ -56,6 +56,18 @@ TEST_CASE("on a single host localhost is right") {
     CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);
 }
 
+TEST_CASE("localhost is also right if each process on the agent's host has a name of its own") {
+    auto scene = healthy();
+    auto& druid = *scene.view().druid;
+    scene.view().zookeeper->record_announcements(scene.answer(cluster::Announcements{
+        {{.role = "COORDINATOR", .host = "127.0.0.1", .plaintext_port = 8081}},
+        Scene::node("zk1")}));
+    for (auto& master : druid.masters) master.also = {"127.0.0.1:8081"};
+    CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::violated);
+    for (auto& broker : druid.brokers) broker.also = {"127.0.0.1:8082"};
+    CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);
+}
+
 TEST_CASE("localhost in the announcements of another host's ZooKeeper is reported, too") {
     auto scene = healthy();
     scene.view().druid->masters.clear();
