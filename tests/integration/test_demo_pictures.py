@@ -1,4 +1,4 @@
-"""For each fault of the demo, the page in Chromium marks exactly what is broken.
+"""For each fault of the demo, the page in Chromium marks exactly what is broken. It marks nothing else, from the start until the all-clear.
 
 DRUIDWATCH_FAULTS selects faults by name. PAGE_SCREENSHOTS=FOLDER saves a picture of each page there.
 """
@@ -8,16 +8,21 @@ import time
 import unittest
 from pathlib import Path
 
-from lab import viewpoint, wait
+from lab import ask, viewpoint, wait
 from lab.cluster import DruidCluster
 from lab.demo import DRUID, FOLLOW_SECONDS, STREAM
 from lab.faults import FAULTS
+from lab.host_names import HostNames
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "browser"))
 
 from chromium import Browser
 
 MARKED = "[...document.querySelectorAll('#picture .culprit')].map((each) => each.title || each.querySelector('h3').innerText)"
+# Notes all that is marked, with the alerts of its first moment.
+NOTE_MARKED = f"""seen.marked = {{}}, new MutationObserver(() => {MARKED}.forEach((each) => seen.marked[each] ??=
+    seen.state.shown.alerts.filter((one) => one.state === 'firing' && !one.over_since).map((one) => one.description)))
+    .observe(document, {{subtree: true, childList: true, attributes: true}}), 0"""
 MARKED_WITHIN = 60  # seconds after the alert: a fault may have a second part
 STAYS = 5  # seconds
 
@@ -33,25 +38,53 @@ OTHER_CULPRITS = {
     "split-brain": {"Metadata store"},
     "standby-elsewhere": {"Masters"},
 }
+STOPS_QUORUM = ("quorum", "quorum-frozen", "two-leaders")
 
 
 class DemoPictures(unittest.TestCase):
+    maxDiff = None
+
     def test_each_fault(self):
         cluster = self.enterContext(DruidCluster(name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible()))
         cluster.ingestion.read(STREAM)
         cluster.data.load()
         cluster.ingestion.await_rows(STREAM)
+        self.names = HostNames(cluster)
         for name in os.environ.get("DRUIDWATCH_FAULTS", "").split() or FAULTS:
             # A new agent for each fault: a series of faults would count as flapping.
-            agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": DRUID}))
+            agent = self.names.agent({"druid": DRUID}, storage={"path": str(cluster.lab.folder(f"history-{name}"))})
             with self.subTest(name), Browser() as page:
                 page.open(agent.restart().await_ready().url, width=1440, height=900)
-                wait.until(lambda agent=agent: agent.clusters()[0]["stands"] and not page.run(MARKED), 240, "all is well", poll=1)
+                self.await_calm(agent, page)
+                page.run(NOTE_MARKED)
                 try:
-                    self.check(name, cluster, agent, page)
+                    expected = self.check(name, cluster, agent, page)
                 finally:
                     self.save_screenshots(name, page)
                     cluster.repair()
+                self.await_calm(agent, page)
+                if name in STOPS_QUORUM:
+                    expected = expected | {"ZooKeeper"}  # its members answer again, but have not elected yet
+                if name == "two-leaders":
+                    expected |= {self.names.node(member.port) for member in cluster.zookeepers}
+                self.assertEqual({node: alerts for node, alerts in page.run("seen.marked").items() if node not in expected}, {})
+                self.assertEqual(self.marked_in_incidents(agent, page) - expected, set())
+
+    def await_calm(self, agent, page):
+        wait.until(lambda: agent.clusters()[0]["stands"] and not page.run(MARKED), 240, "all is well", poll=1)
+
+    def marked_in_incidents(self, agent, page):
+        def incidents():
+            return ask.get(agent.url + "/api/v1/incidents").json["incidents"]
+
+        wait.until(lambda: all(one["ended"] for one in incidents()), 240, "the incidents have ended", poll=1)
+        marked = set()
+        for incident in incidents():
+            for fault in range(len(incident["faults"])):
+                page.open(f"{agent.url}/?incident={incident['id']}&fault={fault}")
+                page.wait("document.querySelector('#report-picture .group')")
+                marked.update(page.run(MARKED.replace("#picture", "#report-picture")))
+        return marked
 
     def check(self, name, cluster, agent, page):
         began = time.monotonic()
@@ -59,7 +92,7 @@ class DemoPictures(unittest.TestCase):
         broken = FAULTS[name](cluster)
         if name == "database-left-behind":
             broken = [cluster.endpoint.name]
-        expected = OTHER_CULPRITS[name] if name in OTHER_CULPRITS else {f"127.0.0.1:{ports[server]}" for server in broken}
+        expected = OTHER_CULPRITS[name] if name in OTHER_CULPRITS else {self.names.node(ports[server]) for server in broken}
         agent.await_alert(FAULTS[name].alert, FOLLOW_SECONDS)
         wait.perhaps(lambda: set(page.run(MARKED)) == expected, MARKED_WITHIN, 1)
         wait.let_pass(STAYS)
@@ -67,6 +100,7 @@ class DemoPictures(unittest.TestCase):
         alerts = [(one["tier"], one["alert"], one["state"], one["nodes"], one["probable_cause"]) for one in agent.alerts()]
         self.assertEqual(set(page.run(MARKED)), expected, alerts)
         self.assertEqual(page.complaints, [])
+        return expected
 
     def save_screenshots(self, name, page):
         if folder := os.environ.get("PAGE_SCREENSHOTS"):

@@ -24,6 +24,7 @@ from .artifacts import Unavailable
 from .cluster import DruidCluster
 from .data import ROWS
 from .faults import FAULTS, NotPossible
+from .host_names import HostNames
 from .place import STATE, Lab
 from .ports import DRUIDWATCH, is_free
 from .receivers import without_webhooks
@@ -62,10 +63,10 @@ def up():
 
 
 def watch(cluster):
+    names = HostNames(cluster)
     with cluster.lab.alone():
         alertmanager = Alertmanager(cluster.lab, configuration=routing()).start().await_ready().reload(routing())  # it may run already
-        agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], cluster={"druid": DRUID},
-                                                        storage={"path": str(cluster.lab.folder("history"))}))
+        agent = names.agent({"druid": DRUID, "objective": 99.9}, (alertmanager.url,), storage={"path": str(cluster.lab.folder("history"))})
         agent.restart().await_ready()
         cluster.lab.remember()
     me = os.environ.get("DRUIDWATCH_DEMO_COMMAND", "scripts/demo")
@@ -82,7 +83,7 @@ next:  {me} break leader     kill the leading master and watch what happens
        {me} break stream     freeze Kafka, and see the rows stop
        {me} break stream-slow let the stream fall behind
        {me} heal             put it back
-       {me} maintenance {cluster.brokers[0].address} --for=10m    a maintenance window for a Broker
+       {me} maintenance {names.node(cluster.brokers[0].port)} --for=10m    a maintenance window for a Broker
        {me} faults           what else can be broken
        {me} status           the alerts, with evidence and cause
        {me} down             end it all""")
