@@ -50,7 +50,7 @@ net::Task<Trouble> AgentLink::renew() {
 
 net::Task<void> AgentLink::release() {
     // If this fails, the claim expires.
-    co_await outside_.post(in_cluster("/api/v1/roll?over=true&run=" + run_));
+    std::ignore = co_await outside_.post(in_cluster("/api/v1/roll?over=true&run=" + run_));
 }
 
 net::Task<Advice> AgentLink::ask(std::string query, std::set<stopping::Risk> accepted) {
