@@ -17,6 +17,7 @@ foreach(source
         probes/postgresql/node_state cluster/metadata/manager_answers
         probes/zookeeper/member_answers probes/zookeeper/session_handshake probes/zookeeper/znodes
         base/utf8 alerting/alert alerting/remembered_json invariants/catalog invariants/verdict watch/peers/peer_report
+        alerting/webhooks/told_by_peers watch/roll_claims
         cluster/cluster_view recording/checksums recording/difference recording/frame_reader recording/recording_file)
   list(APPEND parsers ${PROJECT_SOURCE_DIR}/agent/${source}.cpp)
 endforeach()
