@@ -50,7 +50,7 @@ class Report(unittest.TestCase):
         self.assertEqual(sorted(incident["nodes"]), sorted(url.removeprefix("http://") for url in self.druid.brokers))
         self.assertRegex(self.report(), incident["id"] + ".* critical +queries +No Broker serves")
         self.assertRegex(self.report("--objective=99.9"), r"Queries: no verdict, because too little is known\. .* against 99\.9 %")
-        self.assertIn("Queries: missed. ", self.report("--objective=99.9", f"--from={incident['began']}", f"--to={incident['ended']}"))
+        self.assertIn("Queries: missed. ", self.report("--objective=99.9", f"--from={incident['began']}"))
         self.assertIn("write a percentage", self.report("--objective=0.999", status=2))
         self.assertRegex(self.report(incident["id"], "--format=markdown"),
                          r"(?s)^# Incident eu\\_1-.*\| Broken: queries.*DruidHaNoneServing \(broker\) fires.*Proved to work: queries")
