@@ -23,6 +23,8 @@ foreach(source
 endforeach()
 
 add_library(fuzz_parsers STATIC target.cpp ${parsers})
+# Beside a source that includes Boost.Range, a call of `end` in Boost.JSON 1.81 is ambiguous.
+set_source_files_properties(${PROJECT_SOURCE_DIR}/agent/alerting/webhooks/told_by_peers.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # The linker drops the functions that no parser calls.
 target_compile_options(fuzz_parsers PUBLIC -ffunction-sections -fdata-sections)
 target_link_options(fuzz_parsers PUBLIC -Wl,--gc-sections)
