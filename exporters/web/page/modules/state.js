@@ -19,6 +19,7 @@ export function showLatest(doc) {
 
 /** Shows the document of a past moment; with null, the newest one again. */
 export function showPast(doc) {
+  if (!latest) return;  // a person may click before the agent's first answer
   clock.past = doc && Date.parse(doc.taken);
   shown = doc ?? latest;
   redraw();
@@ -35,8 +36,9 @@ export function worstFirst({clusters, alerts}) {
     .sort((a, b) => STANDINGS.indexOf(a.standing) - STANDINGS.indexOf(b.standing));
 }
 
-/** The one that was asked for; else the one that is worst off. */
+/** The one that was asked for; else the one that is worst off. Before the first answer, there is none. */
 export function currentCluster(doc = shown) {
+  if (!doc) return undefined;
   return doc.clusters.find((each) => each.name === chosen) || worstFirst(doc)[0]?.cluster;
 }
 
