@@ -2,10 +2,8 @@
 
 #include <algorithm>
 
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
-
 #include "analysis/facts.hpp"
+#include "base/url.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "net/loop/off_loop.hpp"
@@ -228,8 +226,7 @@ net::Task<void> DetailsReader::read_tasks(const Nodes& nodes, const Request& req
     if (request.plan) co_return;
     details_.tasks_in_step.emplace();
     for (const auto& id : supervisors_with_replicas(nodes)) {
-        const auto path = fmt::format("{}/{}/status", cluster::supervisors_path,
-                                      boost::urls::encode(id, boost::urls::unreserved_chars));
+        const auto path = fmt::format("{}/{}/status", cluster::supervisors_path, url_encoded(id));
         auto what = checks::supervisor_status.request;
         what.path = path;
         TasksInStep tasks;

@@ -4,12 +4,11 @@
 #include <iterator>
 
 #include <boost/asio/signal_set.hpp>
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 #include <pwd.h>
 #include <unistd.h>
 
+#include "base/url.hpp"
 #include "cli/api_client/reading.hpp"
 #include "cli/files/http_config_file.hpp"
 #include "cli/terminal.hpp"
@@ -129,8 +128,7 @@ net::Task<std::expected<std::string, std::string>> ask_as_operator(const Options
     const bool changes = method == "POST";
     const auto address = endpoint_of_url(options.url);
     if (address && options.http_config_file.empty() && options.user.empty()) {
-        const auto author =
-            "&by=" + boost::urls::encode(name_of_user(), boost::urls::unreserved_chars);
+        const auto author = "&by=" + url_encoded(name_of_user());
         if (const auto answer = exporters::ask_as_administrator(
                 *address, method, changes ? path + author : path, max_wait)) {
             if (answer->status != 200) co_return std::unexpected(error_in(answer->body));

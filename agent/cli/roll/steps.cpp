@@ -5,11 +5,10 @@
 
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/json/value_to.hpp>
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/ranges.h>
 
 #include "analysis/evidence_lines.hpp"
+#include "base/url.hpp"
 #include "stopping/nodes.hpp"
 
 namespace druidwatch::cli::rolling {
@@ -76,7 +75,7 @@ std::string quoted_for_shell(const std::string& word) {
 }  // namespace
 
 std::string parameter(std::string_view key, std::string_view value) {
-    return fmt::format("&{}={}", key, boost::urls::encode(value, boost::urls::unreserved_chars));
+    return fmt::format("&{}={}", key, url_encoded(value));
 }
 
 std::string Step::title() const {
