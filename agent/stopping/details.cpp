@@ -106,6 +106,19 @@ std::vector<cluster::ListedTask> shuffling_jobs(const cluster::TaskList& list) {
     return jobs;
 }
 
+std::vector<std::string> hidden_jobs(const std::vector<Worker>& workers,
+                                     const cluster::TaskList& list) {
+    std::vector<std::string> hidden;
+    if (!list.has_all_running) return hidden;
+    for (const auto& worker : workers) {
+        std::ranges::copy_if(worker.tasks, std::back_inserter(hidden), [&](const std::string& id) {
+            return (id.starts_with("index_parallel_") || id.starts_with("partial_")) &&
+                   std::ranges::count(list.tasks, id, &cluster::ListedTask::id) == 0;
+        });
+    }
+    return hidden;
+}
+
 Result<std::vector<Worker>> parse_workers(int status, std::string_view body) {
     return read_strictly(status, body, [](const boost::json::value& list) {
         std::vector<Worker> workers;

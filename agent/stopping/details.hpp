@@ -43,6 +43,11 @@ Result<TasksInStep> parse_tasks_in_step(int status, std::string_view body);
 /// (LocalIntermediaryDataManager.java).
 std::vector<cluster::ListedTask> shuffling_jobs(const cluster::TaskList& list);
 
+/// The parallel jobs and shuffling subtasks that run on these workers, but that the list lacks.
+/// Druid leaves out the tasks of each data source that the user may not read.
+std::vector<std::string> hidden_jobs(const std::vector<Worker>& workers,
+                                     const cluster::TaskList& list);
+
 /// One copy of a segment. A million ids would need 100 MB as texts.
 struct Copy {
     std::size_t id;        ///< a hash
@@ -122,6 +127,7 @@ struct Details {
     /// nullopt for a plan, which asks no supervisor. Then each replica of a task counts.
     std::optional<TasksInStep> tasks_in_step{};
     std::vector<cluster::ListedTask> shuffling_jobs{};
+    std::vector<std::string> hidden_jobs{};
     std::string jobs_error{};
     std::vector<SegmentServer> servers{};
     CopyOnWrite<Segments> segments{};

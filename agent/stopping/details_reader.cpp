@@ -218,11 +218,13 @@ net::Task<void> DetailsReader::read_tasks(const Nodes& nodes, const Request& req
         details_.jobs_error = "the metadata store has no primary";
         co_return;
     }
-    cluster::TaskList list;
-    if (has_kind(nodes, Kind::worker))
+    if (has_kind(nodes, Kind::worker)) {
+        cluster::TaskList list;
         co_await ask_leader(Role::overlord, checks::task_list.request, checks::task_list.parse,
                             list, details_.jobs_error);
-    details_.shuffling_jobs = shuffling_jobs(list);
+        details_.shuffling_jobs = shuffling_jobs(list);
+        details_.hidden_jobs = hidden_jobs(details_.workers, list);
+    }
     if (request.plan) co_return;
     details_.tasks_in_step.emplace();
     for (const auto& id : supervisors_with_replicas(nodes)) {

@@ -45,6 +45,15 @@ void judge_shuffle_files(Stop& stop) {
              .problem = "The list of tasks can't be read: " + stop.details.jobs_error + ".",
              .remedy = "Ask again.",
              .risk = Risk::tasks});
+    if (!stop.details.hidden_jobs.empty())
+        return stop.object(
+            {.outcome = Outcome::unknown,
+             .problem = fmt::format("The agent may not read these tasks, so it does not know "
+                                    "whether they need shuffle files from this worker: {}.",
+                                    analysis::enumerate_some(stop.details.hidden_jobs)),
+             .remedy =
+                 "Wait until they have ended, or give the agent's user READ on their data sources.",
+             .risk = Risk::tasks});
     std::vector<std::string> jobs;
     for (const auto& job : stop.details.shuffling_jobs) {
         if (std::ranges::any_of(stop.details.workers, [&](const Worker& worker) {
@@ -86,12 +95,13 @@ void judge_tasks(Stop& stop) {
     if (lost.empty())
         return stop.note(ending.empty() ? "No task runs there."
                                         : "Each task there has a replica on another worker.");
-    stop.object({Outcome::not_now,
-                 fmt::format("These tasks have no replica on another worker: {}. A replica that is "
-                             "behind does not count.",
-                             analysis::enumerate_some(lost)),
-                 "The tasks would fail, and queries would lack their newest rows.",
-                 remedy_for_tasks(stop, "its tasks"), Risk::tasks});
+    stop.object(
+        {Outcome::not_now,
+         fmt::format("These tasks have no replica on another worker: {}. A replica does not count "
+                     "if it is behind, or if the agent may not read its supervisor.",
+                     analysis::enumerate_some(lost)),
+         "The tasks would fail, and queries would lack their newest rows.",
+         remedy_for_tasks(stop, "its tasks"), Risk::tasks});
 }
 
 void judge_workers(Stop& stop) {

@@ -65,4 +65,17 @@ TEST_CASE("an idle worker may have the shuffle files of a running job") {
     CHECK(seen.ask("node=w2:1&accept=tasks").outcome() == Outcome::yes);
 }
 
+TEST_CASE("a job that the agent may not read allows no yes") {
+    Seen seen(small_model());
+    auto& workers = seen.details.workers;
+    workers[0].tasks = {"index_kafka_a_1_x", "noop_1", "index_parallel_sales_x"};
+    cluster::TaskList list;
+    seen.details.hidden_jobs = hidden_jobs(workers, list);
+    CHECK(seen.details.hidden_jobs == Names{"index_parallel_sales_x"});
+    CHECK_THAT(text_of(seen.ask("node=w2:1")),
+               Catch::StartsWith("Unknown") && Catch::Contains("READ"));
+    list.tasks = {{.id = "index_parallel_sales_x"}};
+    CHECK(hidden_jobs(workers, list).empty());
+}
+
 }  // namespace test_stop
