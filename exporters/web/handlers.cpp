@@ -157,8 +157,9 @@ Response alerts(const Request&, const Context& context, std::string_view) {
 }
 
 Response whole_state(const Request&, const Context& context, std::string_view) {
-    return context.snapshot ? json_response(whole_document(*context.snapshot, context.links))
-                            : not_yet();
+    return context.snapshot
+               ? json_response(whole_document(*context.snapshot, context.links, Passed::counted))
+               : not_yet();
 }
 
 Response history_of(const Request& request, const Context& context, std::string_view) {

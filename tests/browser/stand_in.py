@@ -49,7 +49,7 @@ class StandIn(ThreadingHTTPServer):
                 "parts": dict.fromkeys(PARTS, "proved") | {"queries": "proved" if stands else "broken"}, "headroom": {"broker": 1},
                 "tiers": [{"tier": "broker", "headroom": 1, "nodes": nodes}], "windows": list(self.windows),
                 "picture": {"culprits": [{"tier": "broker", "node": self.brokers[0]}] if fault else [], "connections": []},
-                "supervisors": [], "workers": [], "data_sources": [], "invariants": [], "not_watched": []}
+                "supervisors": [], "workers": [], "data_sources": [], "invariants": [], "passed_checks": 1, "not_watched": []}
 
     def alert(self, name, severity):
         return {"alert": "DruidHaNodeDown", "druid_cluster": name, "tier": "broker", "node": self.brokers[0], "severity": severity,

@@ -213,11 +213,20 @@ std::set<alerting::AlertKey> kept_alerts(const watch::ClusterSnapshot& cluster) 
     return kept;
 }
 
-json::array invariants_json(const watch::ClusterSnapshot& cluster) {
+std::ptrdiff_t count_passed(const watch::ClusterSnapshot& cluster) {
+    std::ptrdiff_t count = 0;
+    for (const auto& [invariant, verdicts] : cluster.evaluated)
+        count +=
+            std::ranges::count(verdicts, invariants::State::holds, &invariants::Verdict::state);
+    return count;
+}
+
+json::array invariants_json(const watch::ClusterSnapshot& cluster, Passed passed) {
     const auto kept = kept_alerts(cluster);
     json::array array;
     for (const auto& [invariant, verdicts] : cluster.evaluated) {
         for (const auto& verdict : verdicts) {
+            if (passed == Passed::counted && verdict.state == invariants::State::holds) continue;
             array.push_back(json::object{
                 {"tier", name_of(invariant->id.tier)},
                 {"name", invariant->id.name},
@@ -254,7 +263,8 @@ json::object parts_json(const watch::Health& health) {
     return parts;
 }
 
-json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
+json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster,
+                          Passed passed) {
     const auto healthy = cluster.health.is_healthy;
     stopping::Situation situation(cluster.view, snapshot.taken.mono);
     const auto rows = node_rows(situation.facts);
@@ -270,7 +280,8 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
                         {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
                         {"named_queries", named_queries_json(situation.facts)},
                         {"certificates", certificates_json(cluster.view)},
-                        {"invariants", invariants_json(cluster)},
+                        {"invariants", invariants_json(cluster, passed)},
+                        {"passed_checks", count_passed(cluster)},
                         {"refused_questions", refused_questions_json(snapshot, cluster)},
                         {"windows", windows_of_cluster(snapshot, cluster.view.name)},
                         {"not_watched", gaps_json(gaps_of(snapshot, cluster))}};
@@ -278,9 +289,10 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
     return object;
 }
 
-json::array clusters_json(const watch::Snapshot& snapshot) {
+json::array clusters_json(const watch::Snapshot& snapshot, Passed passed) {
     json::array array;
-    for (const auto& cluster : snapshot.clusters) array.push_back(cluster_json(snapshot, cluster));
+    for (const auto& cluster : snapshot.clusters)
+        array.push_back(cluster_json(snapshot, cluster, passed));
     return array;
 }
 

@@ -105,9 +105,9 @@ std::string alerts_document(const watch::Snapshot& snapshot, const LinkBases& li
     return boost::json::serialize(document);
 }
 
-std::string whole_document(const watch::Snapshot& snapshot, const LinkBases& links) {
+std::string whole_document(const watch::Snapshot& snapshot, const LinkBases& links, Passed passed) {
     auto document = headed(snapshot);
-    document["clusters"] = clusters_json(snapshot);
+    document["clusters"] = clusters_json(snapshot, passed);
     document["alerts"] = alerts_json(snapshot, links);
     return boost::json::serialize(document);
 }

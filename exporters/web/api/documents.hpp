@@ -28,7 +28,11 @@ std::optional<std::string> cluster_document(const watch::Snapshot& snapshot, std
 /// {"taken": ..., "alerts": [...]}, worst first.
 std::string alerts_document(const watch::Snapshot& snapshot, const LinkBases& links);
 
-/// Both documents in one, for the event stream.
-std::string whole_document(const watch::Snapshot& snapshot, const LinkBases& links);
+/// Whether a document lists the invariants that hold. In a large cluster, they are most of it.
+enum class Passed { listed, counted };
+
+/// Both documents in one, for the event stream and the page.
+std::string whole_document(const watch::Snapshot& snapshot, const LinkBases& links,
+                           Passed passed = Passed::listed);
 
 }  // namespace druidwatch::exporters

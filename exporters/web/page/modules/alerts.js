@@ -197,10 +197,10 @@ export function drawWrong(cluster, alerts) {
   drawFolded("resolved", "Recently resolved", serious.filter((each) => each.state === "resolved"));
   drawFolded("notes", "For your information", alerts.filter((each) => each.severity === "info" && each.state !== "resolved"));
 
-  const held = cluster.invariants.filter((each) => each.state === "holds").length;
+  const held = cluster.passed_checks;
   const unknown = cluster.invariants.filter((each) => each.state === "unknown").length;
   byId("nothing").hidden = wrong.length > 0;
-  setText(byId("nothing"), held === cluster.invariants.length
+  setText(byId("nothing"), cluster.invariants.length === 0
     ? `Nothing. All ${held} checks have passed.`
     : unknown === 0 ? `Nothing. ${held} checks have passed.`
     : `Nothing is known to be wrong. ${held} checks have passed, and ${unknown} have no result.`);

@@ -163,6 +163,12 @@ TEST_CASE("a resolved alert has the time of its end") {
 TEST_CASE("the document of the event stream has the clusters and the alerts") {
     const auto snapshot = test::story("two-leaders").until(100s).snapshot();
     const auto whole = json::parse(whole_document(snapshot, {}));
+    const auto of_page =
+        json::parse(whole_document(snapshot, {}, Passed::counted)).at_pointer("/clusters/0");
+    CHECK(of_page.at("passed_checks").as_int64() > 100);
+    CHECK(of_page.at("passed_checks").as_int64() +
+              std::ssize(of_page.at("invariants").as_array()) ==
+          std::ssize(whole.at_pointer("/clusters/0/invariants").as_array()));
     CHECK(whole.at("clusters") == json::parse(clusters_document(snapshot)).at("clusters"));
     CHECK(whole.at("alerts") == json::parse(alerts_document(snapshot, {})).at("alerts"));
     CHECK(whole.at("taken") == rfc3339(snapshot.taken.wall).c_str());
