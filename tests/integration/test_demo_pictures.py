@@ -8,7 +8,7 @@ import time
 import unittest
 from pathlib import Path
 
-from lab import ask, viewpoint, wait
+from lab import ask, druid_hosts, viewpoint, wait
 from lab.cluster import DruidCluster
 from lab.demo import DRUID, FOLLOW_SECONDS, STREAM
 from lab.faults import FAULTS
@@ -45,7 +45,8 @@ class DemoPictures(unittest.TestCase):
     maxDiff = None
 
     def test_each_fault(self):
-        cluster = self.enterContext(DruidCluster(name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible()))
+        cluster = self.enterContext(DruidCluster(name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible(),
+                                                 host_names=druid_hosts.possible()))
         cluster.ingestion.read(STREAM)
         cluster.data.load()
         cluster.ingestion.await_rows(STREAM)
@@ -110,6 +111,11 @@ class DemoPictures(unittest.TestCase):
             page.page.screenshot(path=f"{folder}/{name}.png")
             page.resize(390, 844)
             page.screenshot(f"{folder}/{name}-phone.png")
+            page.resize(1440, 900)
+            if page.run("document.querySelector('#picture button.culprit')?.click() ?? location.search"):
+                page.wait("document.querySelector('#questions tr') || document.querySelector('#node-trouble').innerText")
+                page.page.screenshot(path=f"{folder}/{name}-node.png")
+                page.press("Escape")
 
 
 if __name__ == "__main__":

@@ -32,12 +32,13 @@ class DruidCluster:
 
     def __init__(self, root=None, *, zookeepers=3, masters=2, brokers=2, router=True, historical=False, standbys=1,
                  session_timeout_ms=SESSION_TIMEOUT_MS, watched_through_paths=False, tls=False, agent_port=None, lasting=False,
-                 name="lab", data=False, topics=(), release=DEFAULT, logins=False):
+                 name="lab", data=False, topics=(), release=DEFAULT, logins=False, host_names=False):
         self.lab = lab = Lab(root, lasting=lasting)
         self.root = lab.root
         shape = dict(zookeepers=zookeepers, masters=masters, brokers=brokers, router=router, historical=historical,
                      standbys=standbys, session_timeout_ms=session_timeout_ms, watched_through_paths=watched_through_paths,
-                     tls=tls, agent_port=agent_port, name=name, data=data, topics=list(topics), release=release, logins=logins)
+                     tls=tls, agent_port=agent_port, name=name, data=data, topics=list(topics), release=release, logins=logins,
+                     host_names=host_names)
         shape = lab.remembered().get("shape", shape)
         self.name, self.session_timeout = shape["name"], shape["session_timeout_ms"] / 1000
         self.release = shape.get("release", DEFAULT)
@@ -67,7 +68,9 @@ class DruidCluster:
         self.brokers = [Broker(lab, name, with_own_path(name), {"druid.host": "127.0.0.1"}, **others) for name in brokers]
         self.routers = [Router(lab, "router", shared, **others)] if shape["router"] else []
         self.historicals = [Historical(lab, "historical", shared, **others)] if shape["historical"] else []
-        self.indexers = [Indexer(lab, "indexer", shared, **others)] if self.data else []
+        # The agent knows a worker only by the name that the worker tells. See host_names.py.
+        host_of_indexer = {"druid.host": "indexer"} if shape.get("host_names") else {}
+        self.indexers = [Indexer(lab, "indexer", shared | host_of_indexer, **others)] if self.data else []
         if self.data:
             self.historicals = [Historical(lab, f"historical{number}", shared, **others) for number in (1, 2, 3)]
         self.ingestion = Ingestion(self, shape["topics"]) if shape.get("topics") else None

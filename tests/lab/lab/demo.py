@@ -16,7 +16,7 @@ import time
 from datetime import datetime
 from pathlib import Path
 
-from . import viewpoint
+from . import druid_hosts, viewpoint
 from .__main__ import clear, faults, opened
 from .agent import REPOSITORY
 from .alertmanager import Alertmanager
@@ -94,7 +94,7 @@ def start_cluster():
     began = time.monotonic()
     print("starting ZooKeeper x3, PostgreSQL x2, Druid (2 masters, 2 Brokers, Router, 3 Historicals, Indexer), Kafka, HAProxy: 2 minutes")
     cluster = DruidCluster(folder(), lasting=True, name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible(),
-                           agent_port=DRUIDWATCH if is_free(DRUIDWATCH) else None)
+                           host_names=druid_hosts.possible(), agent_port=DRUIDWATCH if is_free(DRUIDWATCH) else None)
     with cluster.lab.alone():
         cluster.start().await_ready()
         print("ingesting `single` with one replica of each segment, `double` with two, and the stream `clicks`")

@@ -42,7 +42,7 @@ class HostsFile:
 
 def as_seen_on_loopback(folder: Path) -> list[str]:
     """The options for a JVM whose host has the name 127.0.0.1. An agent in a `Viewpoint` has no name server, and can still reach that."""
-    hosts = HostsFile(folder / "hosts", [f"127.0.0.1 127.0.0.1 localhost {socket.gethostname()}"])
+    hosts = HostsFile(folder / "hosts", [f"127.0.0.1 127.0.0.1 localhost {socket.gethostname()} indexer"])
     return [f"-Djdk.net.hosts.file={hosts.path}"]
 
 
