@@ -17,10 +17,13 @@ std::string as_utf8(std::string text);
 /// terminal, begin a line, or change the direction of writing.
 std::string without_control_characters(std::string_view text);
 
-/// Counts the bytes that begin a character.
+/// Whether this is the first byte of a character.
+inline bool begins_character(char byte) {
+    return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U;
+}
+
 inline std::size_t count_characters(std::string_view text) {
-    return static_cast<std::size_t>(
-        std::ranges::count_if(text, [](unsigned char byte) { return (byte & 0xC0U) != 0x80U; }));
+    return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
 }
 
 }  // namespace druidwatch

@@ -12,9 +12,6 @@
 namespace druidwatch::cli {
 namespace {
 
-/// Whether this is the first byte of a UTF-8 character.
-bool begins_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) != 0x80U; }
-
 bool set(const char* variable) {
     const char* value = std::getenv(variable);
     return value && *value != '\0';

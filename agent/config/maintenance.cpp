@@ -51,10 +51,10 @@ std::string describe(const Maintenance& window) {
     if (window.accepts_loss)
         return fmt::format("{}{} has accepted what was missing in {} at {}{}", window.author, peer,
                            cluster_of(window), human(window.from), reason);
-    return fmt::format("{} until {}{}, set {}{}{}", title_of(window), human(window.to),
-                       window.awaited.empty() ? "" : " or until its nodes are back",
-                       window.author.empty() ? "in the configuration" : "by " + window.author, peer,
-                       reason);
+    return fmt::format(
+        "{} until {}{}, set {}{}{}", title_of(window), human(window.to),
+        window.awaited.empty() || !window.ended_by.empty() ? "" : " or until its nodes are back",
+        window.author.empty() ? "in the configuration" : "by " + window.author, peer, reason);
 }
 
 json::object json_of(const Maintenance& window) {

@@ -17,7 +17,7 @@ std::string budget_in_words(double used, double allowed) {
     const bool in_minutes = allowed >= 120;
     const auto number = [&](double seconds) {
         const auto value = in_minutes ? seconds / 60 : seconds;
-        return value < 10 ? std::round(10 * value) / 10 : std::round(value);
+        return value < 10 ? fmt::format("{:.2g}", value) : fmt::format("{:.0f}", value);
     };
     return fmt::format("{} of {} {} used", number(used), number(allowed),
                        in_minutes ? "minutes" : "seconds");

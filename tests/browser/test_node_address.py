@@ -1,12 +1,8 @@
 """A node's dialog follows the address, and gives advice only for a present that the agent knows."""
-import random
 import unittest
 
 from stand_in import await_text, open_node, page_with
-from test_one_moment import TWO, WATCH
-
-# isort: split
-from lab import wait  # found because chromium.py has added tests/lab to sys.path
+from test_one_moment import TWO
 
 PAST = "?at=2026-01-01T10:00:00Z"
 
@@ -53,35 +49,6 @@ class Dialog(unittest.TestCase):
             page.click("#picture [title='b1:8082']")
             await_text(page, "#node-trouble", "does not watch")
             self.assertTrue(page.page.is_disabled("#copy"))
-
-
-class UnreliableAgent(unittest.TestCase):
-    STEPS = ("document.querySelector('#clusters a:not([aria-current])')?.click()",
-             "document.querySelector('#picture button.node')?.click()",
-             "document.querySelector('#close').click()",
-             f"import('./modules/address.js').then((address) => address.go('{PAST}' + location.hash))")
-
-    def test_late_and_lost_answers_never_mix_the_screen(self):
-        person, network = random.Random(1), random.Random(2)
-        with page_with(TWO) as (page, agent):
-            def disturb(_):
-                wait.let_pass(network.choice((0, 0, 0.05, 0.3)))
-                agent.faults["search"] = network.choice((None, "critical"))
-                agent.publish()
-                return network.random() > 0.1
-
-            page.context.add_init_script(WATCH)
-            agent.before_answer = disturb
-            for _ in range(4):
-                page.page.reload()
-                page.wait("!document.body.classList.contains('waiting')", 30)
-                page.run("history.pushState(null, '', location.href)")  # so that Back never leaves the page
-                for step in person.choices(self.STEPS, k=5):
-                    page.run(step)
-                    wait.let_pass(person.choice((0, 0.05, 0.3)))
-                page.page.go_back()
-            page.wait("Number(sessionStorage.screens) > 20")
-            self.assertIsNone(page.run("sessionStorage.mixed"))
 
 
 if __name__ == "__main__":

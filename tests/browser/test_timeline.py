@@ -147,6 +147,11 @@ class Lanes(unittest.TestCase):
         self.page.click(".lane .overlap")
         self.page.wait("document.querySelector('#past-trouble').innerText.includes('the recording begins at')")
 
+    def test_an_hour_before_the_first_start_has_no_leader_and_no_event(self):
+        self.page.run("import('./modules/timeline.js').then((it) => it.setZoom(1, seen.clock.now() - 23 * it.HOUR - 60000))")
+        self.page.wait("document.querySelector('#events-title').innerText === 'As a table: 0 events'")
+        self.assertNotIn("leads", self.page.text("#lanes"))
+
     def test_a_table_says_the_same(self):
         self.page.run("document.querySelector('#events').open = true")
         self.page.wait("document.querySelectorAll('#event-rows tr').length >= 14")

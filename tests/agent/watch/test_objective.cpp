@@ -30,6 +30,9 @@ TEST_CASE("the verdict has the figure, the objective, and the time that is used"
           ObjectiveVerdict::missed);
     CHECK(judge(month_with({{PartState::broken, 3s}}), 99.999).text ==
           "met. 99.999 % against 99.999 %; 3 of 26 seconds used.");
+    StateTimes short_time;
+    short_time[PartState::proved] = 40s;
+    CHECK(judge(short_time, 99.9).text == "met. 100 % against 99.9 %; 0 of 0.04 seconds used.");
     CHECK(judge(month_with({{PartState::broken, 12min}}), {}).text ==
           "99.972 %; broken for 12 min.");
 }
