@@ -60,7 +60,8 @@ class StandIn(ThreadingHTTPServer):
     def node(self, cluster, node):
         return {"agent": "watch1:19105", "taken": now(), "cluster": cluster, "node": node, "may_set_maintenance": self.may_set,
                 "ok_to_stop_text": f"Yes: you may stop {node} of {cluster}.",
-                "questions": [{"tier": "broker", "question": "readiness", "ok": True, "said": f"ready in {cluster}", "failures": []}]}
+                "questions": [{"tier": "broker", "question": "readiness", "ok": True, "said": f"ready in {cluster}", "failures": [],
+                               "shows_fault": bool(self.faults[cluster])}]}
 
     def change_window(self, action, query):
         """Does not publish, so that a test sees what the page shows before the next document."""

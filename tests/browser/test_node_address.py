@@ -42,6 +42,7 @@ class Dialog(unittest.TestCase):
         with page_with(TWO) as (page, _):
             open_node(page, "b1:8082")
             self.assertIn("search got HTTP 500: <b>no</b>.", page.text("#node"))
+            self.assertRegex(page.text("#questions .down"), r"(?s)readiness\s*, failed.*not counted")
 
     def test_without_data_can_not_be_copied(self):
         with page_with(TWO) as (page, _):

@@ -116,9 +116,13 @@ std::string error_of_query(int status, std::string_view body) {
     const auto document = parse_json(body);
     const auto* fields = document.if_object();
     const auto* message = fields ? fields->if_contains("errorMessage") : nullptr;
-    if (!message || !message->is_string()) return failure_of_status(status, body).answer;
+    constexpr std::size_t longest_error =
+        240;  // the names of Java's classes come before the reason
+    if (!message || !message->is_string())
+        return std::string(
+            trimmed(fmt::format("HTTP {} {}", status, excerpt(body, longest_error))));
     const auto host = text_of(*fields, "host");
-    return fmt::format("HTTP {}: {}{}", status, excerpt(message->get_string(), 240),
+    return fmt::format("HTTP {}: {}{}", status, excerpt(message->get_string(), longest_error),
                        host.empty() ? "" : fmt::format(" (at {})", host));
 }
 

@@ -25,6 +25,25 @@ json::array failures_json(const cluster::FailureLog& log, Monotonic now) {
     return failures;
 }
 
+/// Whether an answer has arrived, but says that the node does not do its work.
+bool shows_fault(std::string_view /*check*/, const auto& /*answer*/) { return false; }
+
+bool shows_fault(std::string_view check, bool answer) { return !answer && check == "readiness"; }
+
+bool shows_fault(std::string_view /*check*/, const cluster::SampleRound& round) {
+    return std::ranges::any_of(round.queries, &cluster::SampleQuery::has_failed);
+}
+
+bool shows_fault(std::string_view /*check*/, const cluster::DataQueries& queries) {
+    return std::ranges::any_of(queries.by_data_source, [](const auto& one) {
+        return cluster::SampleQuery{one.second.outcome}.has_failed();
+    });
+}
+
+bool shows_fault(std::string_view /*check*/, const cluster::StoreRead& read) {
+    return read.status == cluster::StoreRead::Status::failed;
+}
+
 /// `ok` is null if the question was not asked yet.
 template <class T>
 json::object question_json(const cluster::CheckId& asked,
@@ -36,6 +55,8 @@ json::object question_json(const cluster::CheckId& asked,
     if (const auto* newest = history.newest()) {
         const auto took = newest->answered.mono - newest->asked.mono;
         object["ok"] = newest->answer.has_value();
+        if (newest->answer && shows_fault(asked.check.id, *newest->answer))
+            object["shows_fault"] = true;
         object["said"] =
             newest->answer ? describe(*newest->answer) : to_string(newest->answer.error());
         object["asked_at"] = rfc3339(newest->asked.wall);

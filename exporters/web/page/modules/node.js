@@ -53,10 +53,13 @@ function close() {
 const FATES = {null: ["unknown", "unknown", "not asked yet"], false: ["down", "cross", "failed"],
                true: ["serving", "check", "answered"]};
 
-const failuresInWords = (question) => question.failures.length === 0 ? "none"
+const fateOf = (question) => FATES[question.shows_fault ? false : question.ok];
+
+// The agent counts only the requests that get no answer.
+const failuresInWords = (question) => question.failures.length === 0 ? (question.shows_fault ? "not counted" : "none")
   : question.failures.map((each) => `${inWords(each.reason)} ${each.times}×`).join(", ");
 
-const stateWord = (question) => FATES[question.ok][2];
+const stateWord = (question) => fateOf(question)[2];
 
 function took({took_seconds: s}) {
   if (s === undefined) return "";
@@ -77,7 +80,7 @@ function makeQuestion() {
 }
 
 function drawQuestion(row, each) {
-  const [className, mark, word] = FATES[each.ok];
+  const [className, mark, word] = fateOf(each);
   row.className = className;
   setShape(part(row, "shape"), mark);
   setText(part(row, "asked"), each.question);
@@ -118,7 +121,9 @@ function troubleOf(at) {
 function whyRed({cluster, node, at}) {
   if (at !== clock.past || !cluster.picture.culprits.some((each) => each.node === node)) return [];
   const its = alertsOf(cluster).filter((each) => isFault(each) && (each.node === node || each.nodes?.includes(node)));
-  return [...new Set(its.map((each) => each.description))];
+  // The alerts about other nodes only repeat that they suffer from this one.
+  const own = its.filter((each) => each.node === node);
+  return [...new Set([...its.slice(0, 1), ...own].map((each) => each.description))];
 }
 
 function drawNodeDetail(wanted) {

@@ -53,6 +53,25 @@ TEST_CASE("a failed question has its failures and the last answer") {
     CHECK(failures[0].at("times").as_int64() > 40);
 }
 
+TEST_CASE("an answer that tells of a failed query is marked, and has the whole error") {
+    const std::string reason =
+        "a fault occurred in a recent unsafe memory access operation in compiled Java code";
+    const auto error = cluster::error_of_query(
+        500,
+        "<html><head><title>Error 500 javax.servlet.ServletException: java.lang.InternalError: " +
+            reason + "</title></head></html>");
+    test::Scene scene;
+    scene.all_is_well();
+    scene.view().druid->brokers.front().sample_queries.record(scene.answer(
+        cluster::SampleRound{{{cluster::DataQuery::Outcome::fails, error, "events"}}}));
+    watch::Snapshot snapshot{.taken = scene.instant()};
+    snapshot.clusters.push_back({.view = scene.view()});
+    const auto question = asked(snapshot, "b1:8082", "sample queries", "broker");
+    CHECK(question.at("shows_fault") == true);
+    CHECK(std::string(question.at("said").as_string()).ends_with(reason));
+    CHECK(!asked(snapshot, "b1:8082", "readiness", "broker").contains("shows_fault"));
+}
+
 TEST_CASE("a question that was not asked yet is neither answered nor failed") {
     const auto snapshot = test::story("starting").until(1s).snapshot();
     const auto question = asked(snapshot, "zk1:2181", "new session", "zookeeper");
