@@ -58,6 +58,7 @@ class DemoPictures(unittest.TestCase):
                 page.open(agent.restart().await_ready().url, width=1440, height=900)
                 self.await_calm(agent, page)
                 page.run(NOTE_MARKED)
+                processes = {master: master.process.pid for master in cluster.masters}
                 try:
                     expected = self.check(name, cluster, agent, page)
                 finally:
@@ -66,9 +67,9 @@ class DemoPictures(unittest.TestCase):
                 self.await_calm(agent, page)
                 marked = page.run("seen.marked")
                 if name in STOPS_QUORUM:
-                    # The group is marked while its members elect. After that, Druid 33 often has a false leader.
-                    false_leaders = {node for node, alerts in marked.items() if f"{node} is the false leader" in str(alerts)}
-                    expected = expected | {"ZooKeeper"} | false_leaders
+                    # The group is marked while its members elect. Druid 33 often fails to recover, so the repair restarts a master.
+                    restarted = {self.names.node(master.port) for master, pid in processes.items() if master.process.pid != pid}
+                    expected = expected | {"ZooKeeper"} | restarted
                 if name == "two-leaders":
                     expected |= {self.names.node(member.port) for member in cluster.zookeepers}
                 self.assertEqual({node: alerts for node, alerts in marked.items() if node not in expected}, {})
