@@ -66,10 +66,10 @@ class DemoPictures(unittest.TestCase):
                     cluster.repair()
                 self.await_calm(agent, page)
                 marked = page.run("seen.marked")
+                # A master was down if the fault or its repair has restarted it, as after each bad recovery of Druid 33.
+                expected = expected | {self.names.node(master.port) for master, pid in processes.items() if master.process.pid != pid}
                 if name in STOPS_QUORUM:
-                    # The group is marked while its members elect. Druid 33 often fails to recover, so the repair restarts a master.
-                    restarted = {self.names.node(master.port) for master, pid in processes.items() if master.process.pid != pid}
-                    expected = expected | {"ZooKeeper"} | restarted
+                    expected |= {"ZooKeeper"}  # the group is marked while its members elect
                 if name == "two-leaders":
                     expected |= {self.names.node(member.port) for member in cluster.zookeepers}
                 self.assertEqual({node: alerts for node, alerts in marked.items() if node not in expected}, {})
