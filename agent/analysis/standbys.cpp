@@ -131,11 +131,9 @@ std::optional<int> standbys(const Facts& facts) {
 std::optional<cluster::Evidence> unwatched_standbys(const MetadataView& view, Monotonic now) {
     const auto* primary = view.primary(now);
     if (!primary || view.has_standby_at_provider()) return {};
-    // A program that only copies the log replays nothing.
-    const auto streaming =
-        std::ranges::count_if(primary->state.current(now)->clients, [](const auto& client) {
-            return client.state == "streaming" && client.replay && !client.is_logical;
-        });
+    const auto streaming = std::ranges::count_if(
+        primary->state.current(now)->clients,
+        [](const auto& client) { return client.state == "streaming" && client.is_standby(); });
     const auto watched = std::ranges::count_if(view.nodes, [&](const auto& node) {
         return &node != primary && &view.first_address_of(node, now) == &node;
     });

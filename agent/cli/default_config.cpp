@@ -15,7 +15,8 @@ Options with_default_config(Options options, const std::string& packaged) {
     // A file that this user may not see is there, too: reading it says what is wrong.
     const bool is_there =
         std::filesystem::exists(packaged, error) || error == std::errc::permission_denied;
-    if (options.config_file.empty() && options.address.empty() && is_there) {
+    if (options.config_file.empty() && options.address.empty() && options.given.is_empty() &&
+        is_there) {
         options.config_file = packaged;
         options.config_file_is_default = true;
     }
@@ -25,9 +26,10 @@ Options with_default_config(Options options, const std::string& packaged) {
 std::string describe_config(const Options& options) {
     if (!options.address.empty()) {
         return fmt::format(
-            "configuration: found from {}. For the metadata store and for alerts, write a file "
-            "with `druidwatch discover`",
-            without_login(options.address));
+            "configuration: found from {}. {}, write a file with `druidwatch discover`",
+            without_login(options.address),
+            options.given.is_empty() ? "For the metadata store and for alerts"
+                                     : "To keep a history, or to watch more");
     }
     if (options.config_file.empty()) {
         return "configuration: a Druid quickstart on localhost. To use your own file, give "
@@ -39,7 +41,8 @@ std::string describe_config(const Options& options) {
 }
 
 void report_default_config(const Options& options) {
-    if (options.config_file.empty() || options.config_file_is_default) {
+    if (options.given.is_empty() &&
+        (options.config_file.empty() || options.config_file_is_default)) {
         print_message(describe_config(options));
     }
 }

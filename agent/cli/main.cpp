@@ -59,7 +59,8 @@ int report_misuse(const UsageError& error) {
 int main(int argc, char** argv) {
     block_hangup(true);
     if (os::bundled_libraries()) use_builtin_name_services();
-    const auto parsed = parse_options({argv + 1, argv + argc});
+    const char* const default_url = std::getenv("DRUIDWATCH_URL");
+    const auto parsed = parse_options({argv + 1, argv + argc}, default_url ? default_url : "");
     if (!parsed) return report_misuse(parsed.error());
     const auto options = with_default_config(*parsed);
     if (options.command != Command::run) {

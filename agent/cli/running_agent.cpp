@@ -314,10 +314,11 @@ void RunningAgent::read_again() {
     reading_ = true;
     running_reloads_ = std::exchange(waiting_reloads_, {});
     manager_.reloading();
-    loop_.background().run(net::Background::Ending::must_finish, [this, options = options_] {
-        auto read = prepare(options);
-        loop_.post([this, read = std::move(read)]() mutable { take(std::move(read)); });
-    });
+    loop_.background().run(
+        net::Background::Ending::must_finish, [this, options = options_, running = settings_] {
+            auto read = prepare_reload(options, running->config);
+            loop_.post([this, read = std::move(read)]() mutable { take(std::move(read)); });
+        });
 }
 
 void RunningAgent::take(std::expected<Startup, std::vector<std::string>> read) {

@@ -14,6 +14,7 @@
 #include "cli/config_check/config_check.hpp"
 #include "cli/config_check/config_mistakes.hpp"
 #include "cli/discover/search.hpp"
+#include "cli/discover/trial.hpp"
 #include "cli/discover/yaml.hpp"
 #include "cli/files/storage_folder.hpp"
 #include "config/read_file.hpp"
@@ -30,6 +31,35 @@ std::string host_name() {
     return gethostname(name, sizeof name - 1) == 0 && name[0] != '\0' ? name : "localhost";
 }
 
+void load_database_libraries(const config::Config& config) {
+    const auto has_mysql = [](const config::Cluster& cluster) {
+        return cluster.metadata_store &&
+               cluster.metadata_store->kind == config::DatabaseKind::mysql;
+    };
+    if (std::ranges::any_of(config.clusters, has_mysql)) net::load_mariadb_library();
+}
+
+/// An agent that sends alerts gets only the addresses that work from this host, as with `discover`.
+std::expected<Startup, std::vector<std::string>> with_tried_cluster(Startup startup,
+                                                                    discovering::Found found,
+                                                                    const Options& options,
+                                                                    ClusterAccess& access) {
+    found.given = options.given;
+    auto tried =
+        access.await(try_out(access.gates(), std::move(found), startup.secrets.values,
+                             options.cluster_name.value_or("druid"), discovering::Use::agent));
+    if (tried.text.empty()) {
+        for (const auto& gap : tried.gaps) tried.remarks.push_back(gap.title() + ": " + gap.remedy);
+        return std::unexpected(std::move(tried.remarks));
+    }
+    startup.config = std::move(tried.config);
+    startup.obstacles = std::move(tried.remarks);
+    startup.watched = std::move(tried.watched);
+    startup.gaps = std::move(tried.gaps);
+    load_database_libraries(startup.config);
+    return startup;
+}
+
 /// Finds the cluster by the address on the command line.
 std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup startup,
                                                                     const Options& options,
@@ -41,9 +71,12 @@ std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup star
     auto login = read_http_config_file(options.http_config_file);
     if (!login) return std::unexpected(std::vector{login.error()});
     std::optional<ClusterAccess> own;
-    auto& gates = (access ? *access : own.emplace(options)).gates();
+    if (!access) access = &own.emplace(options);
     const auto found =
-        discovering::search(gates, *address, options.address, *login, options.timeout);
+        discovering::search(access->gates(), *address, options.address, *login, options.timeout);
+    startup.secrets.values.merge(login->secrets);
+    if (!options.given.is_empty())
+        return with_tried_cluster(std::move(startup), found, options, *access);
     for (const auto& obstacle : found.obstacles)
         startup.obstacles.push_back(without_control_characters(obstacle.text()));
     auto config = discovering::config_for_first_look(found, options.cluster_name.value_or("druid"));
@@ -54,7 +87,6 @@ std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup star
         return std::unexpected(std::move(startup.obstacles));
     }
     startup.config = *std::move(config);
-    startup.secrets.values = std::move(login->secrets);
     return startup;
 }
 
@@ -77,7 +109,11 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options,
     for (const auto& warning : warnings_of((*web)->config)) {
         startup.warnings.push_back(fmt::format("{}: {}", options.web_config_file, warning));
     }
+    auto given_secrets = read_given_secrets(options.given);
+    if (!given_secrets) return std::unexpected(std::vector{given_secrets.error()});
+    startup.secrets.values = *std::move(given_secrets);
     if (!options.address.empty()) return with_found_cluster(std::move(startup), options, access);
+    if (options.given.webhook) startup.config.alerting.webhooks = {*options.given.webhook};
     if (!file) return startup;
     auto secrets = watch::read_secrets(startup.config);
     if (!secrets) return std::unexpected(lines_of(errors_of(*file, secrets.error())));
@@ -91,12 +127,17 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options,
         std::ranges::copy(lines_of(unknown_maintenance_users(*file, (*web)->config.users)),
                           std::back_inserter(startup.warnings));
     startup.secrets = *std::move(secrets);
-    const auto has_mysql = [](const config::Cluster& cluster) {
-        return cluster.metadata_store &&
-               cluster.metadata_store->kind == config::DatabaseKind::mysql;
-    };
-    if (std::ranges::any_of(startup.config.clusters, has_mysql)) net::load_mariadb_library();
+    load_database_libraries(startup.config);
     return startup;
+}
+
+std::expected<Startup, std::vector<std::string>> prepare_reload(const Options& options,
+                                                                const config::Config& running) {
+    if (options.given.is_empty()) return prepare(options);
+    // A second trial would leave out the nodes that are down now, and so end their alerts.
+    auto secrets = watch::read_secrets(running);
+    if (!secrets) return std::unexpected(std::vector{secrets.error().front().why.message});
+    return Startup{.config = running, .secrets = *std::move(secrets)};
 }
 
 std::string watched_text(const Options& options) {

@@ -6,13 +6,14 @@
 
 #include "cli/arguments/options.hpp"
 #include "config/config.hpp"
+#include "watch/gaps/gap_list.hpp"
 #include "watch/reload/secrets.hpp"
 
 namespace druidwatch::cli {
 
 class ClusterAccess;
 
-/// What a command needs before it can ask its first question.
+/// What a command needs before it can send its first request.
 struct Startup {
     config::Config config;
     watch::ReadSecrets secrets;
@@ -20,6 +21,9 @@ struct Startup {
     bool https = false;                    ///< the agent serves over TLS
     std::vector<std::string> obstacles{};  ///< what the search from an address could not find out
     std::string config_text{};             ///< only with --config.auto-reload
+    // Only if the configuration was found from an address, and tried.
+    std::string watched{};
+    watch::GapList gaps{};
 };
 
 /// Reads the configuration and its secrets, or finds the cluster by an address. If there are
@@ -27,6 +31,10 @@ struct Startup {
 /// cluster.
 std::expected<Startup, std::vector<std::string>> prepare(const Options& options,
                                                          ClusterAccess* access = nullptr);
+
+/// The same for a reload of the agent that has this configuration.
+std::expected<Startup, std::vector<std::string>> prepare_reload(const Options& options,
+                                                                const config::Config& running);
 
 /// With --config.auto-reload, the text of the configuration file now. Else empty.
 std::string watched_text(const Options& options);

@@ -23,13 +23,14 @@ constexpr auto restarting = on(Command::roll);
 constexpr auto of_agent = asking | advising | planning | restarting |
                           on(Command::replay, Command::record, Command::runbook);
 constexpr auto searching = watching | on(Command::audit, Command::discover);
+constexpr auto completing = on(Command::run, Command::discover);
 constexpr auto configured = watching | on(Command::audit, Command::rules);
 
 constexpr std::array commands{
     NamedCommand{
         "run", Command::run,
         "Watches the clusters, sends alerts and serves the status page. The default.",
-        "[ADDRESS] [FLAGS]", "--config.file=druidwatch.yml",
+        "[ADDRESS] [FLAGS]", "http://router:8888 --webhook.url-file=env:WEBHOOK",
         "Asks every node of the configured clusters, sends alerts to Alertmanagers and webhooks, "
         "and serves the "
         "page, metrics and API. Exit status: 0 if you stopped it, 1 if it could not start."},
@@ -165,7 +166,22 @@ constexpr std::array known_flags{
     Flag{"web.route-prefix", "PATH",
          "Serves everything below this path. Default: the path of --web.external-url.", watching,
          false, serving},
-    Flag{"url", "URL", "The agent to ask. Default http://localhost:19105.", of_agent},
+    Flag{"webhook.url-file", "FILE",
+         "Sends alerts to the webhook whose URL is in this file. env:NAME reads the variable NAME.",
+         completing | on(Command::test_alert)},
+    Flag{"webhook.format", "FORMAT",
+         "slack, mattermost, discord, google_chat, teams or alertmanager. Default: the chat that "
+         "the URL shows, else alertmanager.",
+         completing | on(Command::test_alert)},
+    Flag{"metadata.user", "NAME", "The agent's user in the metadata store. Default druidwatch.",
+         completing},
+    Flag{"metadata.password-file", "FILE",
+         "The file with that user's password, or env:NAME. With a login, druidwatch also finds the "
+         "standbys and the failover manager.",
+         completing},
+    Flag{"url", "URL",
+         "The agent to ask. Default: the variable DRUIDWATCH_URL, else http://localhost:19105.",
+         of_agent},
     Flag{"user", "NAME", "Logs in at the agent, and asks for the password.", of_agent},
     Flag{"http.config.file", "FILE",
          "TLS and login for the agent, with keys of Prometheus's HTTP clients.",
@@ -270,7 +286,9 @@ struct OwnHelp {
 
 constexpr OwnHelp own_helps[] = {
     {"config.file", on(Command::replay), "Another configuration to compare with the recorded one."},
-    {"url", advising, "The agent to ask. Without this flag, the command asks the clusters itself."},
+    {"url", advising,
+     "The agent to ask. Without this flag and DRUIDWATCH_URL, the command asks the clusters "
+     "itself."},
     {"url", on(Command::runbook), "The agent that fills in the commands."},
     {"http.config.file", searching,
      "TLS and login for Druid at ADDRESS, with keys of Prometheus's HTTP clients."},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <expected>
+#include <filesystem>
 #include <map>
 #include <optional>
 
@@ -15,6 +16,7 @@
 #include "base/url.hpp"
 #include "config/maintenance.hpp"
 #include "config/values.hpp"
+#include "config/webhook_format.hpp"
 #include "config/yaml/nearest.hpp"
 #include "incidents/incident.hpp"
 #include "stopping/window_request.hpp"
@@ -365,6 +367,31 @@ std::optional<std::string> read_asking(const po::variables_map& flags, Options& 
     return {};
 }
 
+/// Makes the path absolute, because the paths in a printed configuration start at its folder.
+config::Parsed<std::string> parse_secret_file(std::string_view text) {
+    if (text.contains("://"))
+        return std::unexpected(config::Complaint{
+            "every user of this host can read a command line",
+            "put the secret into a variable and write env:NAME, or write the path of its file"});
+    return text.starts_with("env:") ? std::string(text) : std::filesystem::absolute(text).string();
+}
+
+std::optional<std::string> read_given(const po::variables_map& flags, Options& options) {
+    auto& [webhook, database_user, password_file] = options.given;
+    database_user = given(flags, "metadata.user");
+    if (auto wrong = read_value(flags, "metadata.password-file", parse_secret_file, password_file))
+        return wrong;
+    if (!flags.contains("webhook.url-file")) {
+        if (flags.contains("webhook.format")) return "--webhook.format needs --webhook.url-file";
+        return {};
+    }
+    if (flags.contains("config.file")) return "give either --webhook.url-file or --config.file";
+    webhook.emplace();
+    if (auto wrong = read_value(flags, "webhook.url-file", parse_secret_file, webhook->url_file))
+        return wrong;
+    return read_value(flags, "webhook.format", config::parse_webhook_format, webhook->format);
+}
+
 /// Complains about a flag that belongs to another command. To ignore it would mean to do something
 /// else than the user asked for.
 std::optional<std::string> not_its_own(const po::variables_map& flags, Command command,
@@ -389,7 +416,8 @@ std::optional<std::string> mixed_sources(const po::variables_map& flags, const O
         if (!flags.contains("config.file") && !flags["config.check"].as<bool>()) return {};
         return "give either an ADDRESS or a configuration file";
     }
-    for (const auto* name : {"http.config.file", "cluster.name"}) {
+    for (const auto* name : {"http.config.file", "cluster.name", "webhook.url-file",
+                             "metadata.user", "metadata.password-file"}) {
         if (flags.contains(name))
             return fmt::format(
                 "--{} needs an ADDRESS: a configuration file has its own keys for that", name);
@@ -507,6 +535,14 @@ std::optional<std::string> read_roll(const po::variables_map& flags,
     return read_value(flags, "wait", config::parse_duration, roll.wait);
 }
 
+/// Whether DRUIDWATCH_URL counts: the command asks an agent, and has no other source.
+bool takes_default_url(const po::variables_map& flags, std::span<const std::string> words,
+                       Command command) {
+    const auto own = flags_of(command);
+    if (flags.contains("url") || std::ranges::count(own, "url", &Flag::name) == 0) return false;
+    return command == Command::replay ? words.size() == 1 : !flags.contains("config.file");
+}
+
 /// Reads the words after the command's name.
 std::optional<std::string> read_words(const po::variables_map& flags,
                                       std::span<const std::string> words, Command command,
@@ -545,7 +581,8 @@ std::optional<std::string> read_words(const po::variables_map& flags,
 
 }  // namespace
 
-std::expected<Options, UsageError> parse_options(const std::vector<std::string>& arguments) {
+std::expected<Options, UsageError> parse_options(const std::vector<std::string>& arguments,
+                                                 std::string_view default_url) {
     if (!arguments.empty() && arguments.front() == "help") {
         auto asked = std::vector(std::next(arguments.begin()), arguments.end());
         asked.emplace_back("--help");
@@ -557,7 +594,7 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
                             : arguments.end();
     auto parsed = parse({arguments.begin(), dashes});
     if (!parsed) return Usage({std::move(parsed.error()), probable_command(arguments)});
-    const auto& [flags, words, warnings] = *parsed;
+    auto& [flags, words, warnings] = *parsed;
     auto command = Command::run;
     if (!words.empty()) {
         const auto found = find_command(words.front());
@@ -567,6 +604,13 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
     Options options{.command = command, .warnings = warnings};
     if (dashes != arguments.end()) options.roll.restart = {std::next(dashes), arguments.end()};
     const bool helped = flags["help"].as<bool>();
+    if (!helped && !default_url.empty() && takes_default_url(flags, words, command)) {
+        if (const auto url = config::parse_agent_url(default_url); !url)
+            return Usage(
+                {fmt::format("DRUIDWATCH_URL: {}: {}", url.error().message, url.error().remedy),
+                 command});
+        flags.emplace("url", po::variable_value(std::string(default_url), false));
+    }
     if (!helped) {
         const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));
         if (auto wrong = read_words(flags, behind, command, options))
@@ -580,7 +624,7 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
             return Usage({*std::move(wrong), command});
     }
     for (const auto& read :
-         {read_listen, read_web, read_rules, read_log, read_asking, read_recording}) {
+         {read_listen, read_web, read_rules, read_log, read_asking, read_recording, read_given}) {
         if (auto wrong = read(flags, options)) return Usage({*std::move(wrong), command});
     }
     if (command == Command::replay) {

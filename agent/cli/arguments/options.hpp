@@ -8,6 +8,7 @@
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
 #include "cli/arguments/flags.hpp"
+#include "cli/discover/given.hpp"
 #include "cli/roll/settings.hpp"
 #include "invariants/catalog.hpp"
 #include "os/log.hpp"
@@ -48,6 +49,7 @@ struct Options {
     std::optional<milliseconds> timeout{};  ///< for `drill` and `check`; nullopt: their default
     /// The address from which the cluster is found; for `replay`, where the recording is.
     std::string address;
+    discovering::Given given{};
     std::optional<WallTime> at{};  ///< for `status`; nullopt: now
     std::optional<WallTime> from{};
     std::optional<WallTime> to{};
@@ -75,7 +77,9 @@ struct UsageError {
     Command command = Command::run;  ///< the command, as far as it was understood
 };
 
-/// Reads the command line. `arguments` does not have the program's name.
-std::expected<Options, UsageError> parse_options(const std::vector<std::string>& arguments);
+/// Reads the command line. `arguments` does not have the program's name. `default_url` is the value
+/// of DRUIDWATCH_URL.
+std::expected<Options, UsageError> parse_options(const std::vector<std::string>& arguments,
+                                                 std::string_view default_url = {});
 
 }  // namespace druidwatch::cli

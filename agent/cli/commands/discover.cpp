@@ -17,13 +17,16 @@ int discover(const Options& options) {
         print_message(fmt::format("{}: {}", address.error().message, address.error().remedy));
         return 2;
     }
-    const auto login = read_http_config_file(options.http_config_file);
-    if (!login) {
-        print_message(login.error());
+    auto login = read_http_config_file(options.http_config_file);
+    auto secrets = read_given_secrets(options.given);
+    if (!login || !secrets) {
+        print_message(login ? secrets.error() : login.error());
         return 2;
     }
+    login->secrets.merge(*secrets);
     ClusterAccess access(options);
-    const auto found = discovering::search(access.gates(), *address, options.address, *login);
+    auto found = discovering::search(access.gates(), *address, options.address, *login);
+    found.given = options.given;
     const auto tried = access.await(
         try_out(access.gates(), found, login->secrets, options.cluster_name.value_or("druid")));
     for (const auto& remark : tried.remarks) print_message(remark);

@@ -10,8 +10,10 @@
 #include "cli/config_check/descriptor_need.hpp"
 #include "cli/running_agent.hpp"
 #include "cli/terminal.hpp"
+#include "config/webhook_format.hpp"
 #include "os/descriptors.hpp"
 #include "os/service_manager.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -68,6 +70,17 @@ bool check_descriptors(const config::Config& config, const os::Log& log) {
     return true;
 }
 
+/// An agent without a file says what it has found, because nobody has read its configuration.
+void tell_what_is_watched(const Startup& startup, const os::Log& log) {
+    if (startup.watched.empty()) return;
+    log.info("the agent watches " + startup.watched);
+    for (const auto& gap : startup.gaps)
+        log.warn("not watched", {{"what", gap.title()}, {"remedy", gap.remedy}});
+    for (const auto& webhook : watch::webhooks_of(startup.config.alerting, startup.secrets.values))
+        log.info("alerts go to " + webhook.name,
+                 {{"format", config::print_webhook_format(webhook.format())}});
+}
+
 int report_errors(const std::vector<std::string>& errors) {
     for (const auto& error : errors) print_message(error);
     return 1;
@@ -98,6 +111,7 @@ int run(const Options& given) {
     for (const auto& warning : options.warnings) log.warn(warning);
     for (const auto& warning : startup->warnings) log.warn(warning);
     for (const auto& obstacle : startup->obstacles) log.warn(obstacle);
+    tell_what_is_watched(*startup, log);
     if (is_url_guessed && !startup->config.alerting.alertmanagers.empty() &&
         may_not_open_elsewhere(options)) {
         log.info("the links in alerts may not open on other machines: set --web.external-url",

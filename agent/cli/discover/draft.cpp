@@ -23,6 +23,17 @@ std::optional<config::ZooKeeper> zookeeper_section(const Found& found) {
     return section;
 }
 
+std::optional<config::MetadataStore> store_section(const Found& found) {
+    const auto& from = found.properties_from;
+    auto section = from ? watch::suggested_store(from->properties, from->node) : std::nullopt;
+    if (!section) return {};
+    section->password_file = found.given.database_password_file;
+    if (const auto& user = found.given.database_user; !user.empty()) {
+        for (auto& node : section->nodes) node.parameters["user"] = user;
+    }
+    return section;
+}
+
 std::optional<Discovery> best_discovery(const Found& found, bool has_zookeeper) {
     if (has_zookeeper && !found.base_path.empty()) return Discovery::zookeeper;
     if (found.began_with("ROUTER")) return Discovery::router;
@@ -56,8 +67,7 @@ bool is_announced(const Found& found, const std::string& host) {
 
 Draft draft_of(const Found& found, std::string cluster_name) {
     Draft draft{{.name = std::move(cluster_name), .zookeeper = zookeeper_section(found)}};
-    if (const auto& from = found.properties_from)
-        draft.metadata_store = watch::suggested_store(from->properties, from->node);
+    draft.metadata_store = store_section(found);
     draft.druid = druid_section(found, draft.zookeeper.has_value());
     return draft;
 }
@@ -93,6 +103,13 @@ std::vector<std::string> urls_of(const Found& found, std::string_view role) {
 bool may_change(const std::string& url) {
     const auto at = endpoint_of_url(url);
     return at && !is_loopback(at->host) && (is_numeric(at->host) || is_generated_name(at->host));
+}
+
+bool has_pods(const Found& found) {
+    const auto& from = found.properties_from;
+    return (from && (from->properties.discovery == "k8s" ||
+                     from->properties.connect_uri.contains(".svc"))) ||
+           std::ranges::any_of(urls_of(found, "COORDINATOR"), may_change);
 }
 
 bool began_at_pod(const Found& found) {

@@ -27,6 +27,9 @@ std::vector<std::string> urls_of(const Found& found, std::string_view role);
 /// Nothing shows whether an IP address is fixed, so each one counts.
 bool may_change(const std::string& url);
 
+/// Whether the cluster may run on Kubernetes or in containers, where a restart changes an address.
+bool has_pods(const Found& found);
+
 /// Whether the search began at the address of a single pod, and not at a Service.
 bool began_at_pod(const Found& found);
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/endpoint.hpp"
+#include "cli/discover/given.hpp"
 #include "cluster/druid/properties.hpp"
 #include "cluster/zookeeper/zookeeper_answers.hpp"
 #include "config/config.hpp"
@@ -46,6 +47,7 @@ struct Found {
     /// The process with which the search began, and its roles as Druid announces them.
     std::string first_url{};
     std::vector<std::string> first_roles{};
+    Given given{};
 
     bool began_with(std::string_view role) const {
         return std::ranges::count(first_roles, role) > 0;

@@ -1,8 +1,13 @@
 #include "cli/discover/trial.hpp"
 
+#include <ranges>
+
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
 #include "analysis/reported_processes.hpp"
+#include "analysis/standbys.hpp"
+#include "cli/discover/database_nodes.hpp"
 #include "cli/discover/suggested_queries.hpp"
 #include "cli/discover/yaml.hpp"
 #include "cli/first_view.hpp"
@@ -68,23 +73,44 @@ config::Druid with_reached_processes(const Facts& facts) {
     return druid;
 }
 
+std::string watched_nodes(const cluster::ClusterView& view) {
+    std::vector<std::string> counts;
+    const auto add = [&](const auto& nodes, std::string_view kind) {
+        if (!nodes.empty())
+            counts.push_back(
+                fmt::format("{} {}{}", nodes.size(), kind, nodes.size() == 1 ? "" : "s"));
+    };
+    if (view.zookeeper) add(view.zookeeper->members, "ZooKeeper member");
+    if (view.metadata) add(view.metadata->nodes, "database node");
+    add(view.druid->masters, "master");
+    add(view.druid->historicals, "Historical");
+    add(view.druid->brokers, "Broker");
+    add(view.druid->routers, "Router");
+    return analysis::enumerate(counts);
+}
+
 /// Tries ZooKeeper and the metadata store first. Then it tries Druid, because the way to find the
 /// processes depends on ZooKeeper.
 class Trial {
   public:
-    Trial(probes::Gates& gates, Found found, watch::Secrets secrets, std::string cluster_name)
+    Trial(probes::Gates& gates, Found found, watch::Secrets secrets, std::string cluster_name,
+          Use use)
         : gates_(gates),
+          use_(use),
           found_(std::move(found)),
           secrets_(std::move(secrets)),
           draft_(draft_of(found_, std::move(cluster_name))) {}
 
     net::Task<TriedFile> run() {
         draft_.druid.reset();
+        // A service may start again and again, and each failed login could lock an account.
+        if (use_ == Use::agent && !found_.given.has_database_login()) draft_.metadata_store.reset();
         if (draft_.zookeeper || draft_.metadata_store) {
             if (!co_await look(was_all_asked)) co_return without_file();
             leave_out_members();
             leave_out_store();
         }
+        if (draft_.metadata_store && found_.given.has_database_login()) co_await complete_store();
         if (!co_await try_druid(druid_section(found_, draft_.zookeeper.has_value())))
             co_return without_file();
         const bool lacks_processes = note_processes_out_of_reach();
@@ -99,8 +125,9 @@ class Trial {
                                       &invariants::Verdict::state) > 0;
         });
         if (!is_safe(lacks_processes)) co_return without_file();
-        if (takes_queries()) co_await add_suggestions();
-        co_return TriedFile{yaml_of(found_, draft_), draft_.gaps, remarks_};
+        if (use_ == Use::file && takes_queries()) co_await add_suggestions();
+        co_return TriedFile{yaml_of(found_, draft_), draft_.gaps, remarks_, *snapshot_->config,
+                            watched_nodes(seen().view)};
     }
 
   private:
@@ -220,13 +247,81 @@ class Trial {
             const auto login = failure->reason == Reason::authentication
                                    ? ""
                                    : watch::remedy_for_login(*draft_.metadata_store) + ' ';
-            note_gap(
-                Tier::metadata, node.node, *failure,
-                login + "The file has this section as a comment: remove the # before its lines.");
+            note_gap(Tier::metadata, node.node, *failure,
+                     login + "Then repeat this command with `--metadata.password-file=FILE`." +
+                         (use_ == Use::file ? " Or remove the # before the lines of this section."
+                                            : ""));
         }
         if (!has_failed) return;
         draft_.metadata_store.reset();
         replaced_.push_back(Remedy::add_store);
+    }
+
+    /// Adds the standbys and the failover manager.
+    net::Task<void> complete_store() {
+        auto& store = *draft_.metadata_store;
+        const auto of_druid = store.nodes.size();
+        // The servers name each other by IP addresses, which are of no use if they change.
+        if (!has_pods(found_)) {
+            // A standby names its source only after the primary has named the standby.
+            for (std::size_t next = 0; next < store.nodes.size();) {
+                const auto known = store.nodes.size();
+                for (; next < known; ++next) co_await add_servers_named_by(store.nodes[next]);
+                if (store.nodes.size() > known) co_await look(was_all_asked);
+            }
+        }
+        if (store.nodes.size() > of_druid) choose_database_nodes(of_druid);
+        if (const auto manager = seen().view.metadata->manager;
+            manager != config::ManagerKind::automatic)
+            store.failover_manager = config::FailoverManager{manager};
+    }
+
+    net::Task<void> add_servers_named_by(config::DatabaseTarget node) {
+        constexpr std::size_t most_addresses = 16;
+        auto& store = *draft_.metadata_store;
+        const auto* state = answer_of(node, *seen().view.metadata);
+        if (!state) co_return;
+        auto named = servers_named_by(*state, node.endpoint);
+        if (store.kind == config::DatabaseKind::mysql) {
+            std::ranges::copy(
+                co_await read_mysql_servers(gates_.loop(), node,
+                                            watch::secret(secrets_, store.password_file), *state),
+                std::back_inserter(named));
+        }
+        for (const auto& server : named) {
+            const auto is_listed = [&](const config::DatabaseTarget& one) {
+                return is_same_address(to_string(one.endpoint), to_string(server));
+            };
+            if (store.nodes.size() < most_addresses && std::ranges::none_of(store.nodes, is_listed))
+                store.nodes.push_back({server, node.parameters});
+        }
+    }
+
+    /// The first `of_druid` nodes are the hosts of Druid's connectURI.
+    void choose_database_nodes(std::size_t of_druid) {
+        const auto& view = *seen().view.metadata;
+        auto& nodes = draft_.metadata_store->nodes;
+        const auto* first = answer_of(nodes.front(), view);
+        const auto is_no_node = [&](const config::DatabaseTarget& node) {
+            const auto* state = answer_of(node, view);
+            if (first && state && state->lineage == first->lineage) return false;
+            remarks_.push_back(fmt::format(
+                "the metadata store names {}, but no node of it answers there. If that is a "
+                "standby, write an address that works into `nodes`",
+                to_string(node.endpoint)));
+            return true;
+        };
+        const auto lacking = std::ranges::remove_if(nodes | std::views::drop(of_druid), is_no_node);
+        const bool lacks_none = lacking.empty();
+        nodes.erase(lacking.begin(), lacking.end());
+        // A single address may lead to the next primary after a failover. So it stays in the list
+        // if a server is missing, and else gives way to the address at which the standbys read.
+        const bool is_complete = lacks_none &&
+                                 !analysis::unwatched_standbys(view, snapshot_->taken.mono) &&
+                                 one_address_of_each(nodes, view).size() > 1;
+        if (of_druid == 1 && is_complete) std::ranges::rotate(nodes, nodes.begin() + 1);
+        if (auto answering = one_address_of_each(nodes, view); !answering.empty())
+            nodes = std::move(answering);
     }
 
     /// Returns whether there are any. Historicals don't count, because the agent leaves them out by
@@ -283,6 +378,7 @@ class Trial {
     TriedFile without_file() const { return {.gaps = draft_.gaps, .remarks = remarks_}; }
 
     probes::Gates& gates_;
+    Use use_;
     Found found_;
     watch::Secrets secrets_;
     Draft draft_;
@@ -295,10 +391,10 @@ class Trial {
 }  // namespace
 
 net::Task<TriedFile> try_out(probes::Gates& gates, Found found, watch::Secrets secrets,
-                             std::string cluster_name) {
+                             std::string cluster_name, Use use) {
     TriedFile tried;
     if (!found.is_empty()) {
-        Trial trial(gates, found, std::move(secrets), std::move(cluster_name));
+        Trial trial(gates, found, std::move(secrets), std::move(cluster_name), use);
         tried = co_await trial.run();
     }
     std::vector<std::string> of_search;

@@ -11,6 +11,7 @@
 #include "config/http_client.hpp"
 #include "config/load.hpp"
 #include "config/values.hpp"
+#include "config/webhook_format.hpp"
 #include "watch/gaps/suggested_sections.hpp"
 
 namespace druidwatch::cli::discovering {
@@ -90,11 +91,20 @@ void write_store(Writer& out, const ProcessProperties& master, const config::Met
             3,
             "This is a managed database. If it has a standby (Multi-AZ, high availability), add:");
         out.comment(3, "failover_manager: provider");
+    } else if (section.nodes.size() > 1) {
+        out.comment(3, "If an address in this list may change, write the server's name instead.");
     } else {
         out.comment(3, "Add each standby. Instead of a proxy, write the servers behind it.");
     }
     out.line(3, "nodes: " + watch::nodes_as_yaml(section));
-    if (is_left_out) out.line(3, fmt::format("password_file: {}", watch::suggested_password_file));
+    if (!section.password_file.empty()) {
+        out.line(3, "password_file: " + yaml_text(section.password_file));
+    } else if (is_left_out) {
+        out.line(3, fmt::format("password_file: {}", watch::suggested_password_file));
+    }
+    if (const auto& manager = section.failover_manager)
+        out.line(3, manager->kind == config::ManagerKind::patroni ? "failover_manager: patroni"
+                                                                  : "failover_manager: repmgr");
     out.end_section();
 }
 
@@ -168,14 +178,22 @@ void write_suggestions(Writer& out, const std::vector<config::NamedQuery>& queri
     }
 }
 
-/// `alerting` is a comment, so that the file works as it is, and a script can add its own section.
-/// `storage` has no path, because the user who makes the file may give it to the service.
-constexpr std::string_view sections_to_fill_in = R"(
+/// Without a webhook, `alerting` is a comment, so that a script can add its own section.
+constexpr std::string_view alerting_to_fill_in = R"(
 # Nobody gets an alert until you name an Alertmanager or a webhook. `druidwatch test-alert` tries them.
 #alerting:
 #  alertmanagers: [http://alertmanager1:9093, http://alertmanager2:9093]
-#  webhooks: [{url_file: slack.url, format: slack}]
+#  webhooks: [{url_file: slack.url, format: slack}])";
 
+void write_alerting(Writer& out, const config::Webhook& webhook) {
+    const auto format =
+        webhook.format ? ", format: " + config::print_webhook_format(*webhook.format) : "";
+    out.line(0, "\nalerting:");
+    out.line(1, fmt::format("webhooks: [{{url_file: {}{}}}]", yaml_text(webhook.url_file), format));
+}
+
+/// It has no path, because the user who makes the file may give it to the service.
+constexpr std::string_view storage_section = R"(
 # The agent keeps its history, its recording and its maintenance windows on disk. Without `path`, the service and
 # the container use /var/lib/druidwatch, and a person uses ~/.local/state/druidwatch. Each agent needs its own folder.
 storage:
@@ -199,11 +217,17 @@ std::string yaml_of(const Found& found, const Draft& draft) {
     if (whole.zookeeper)
         write_zookeeper(out, found, draft.zookeeper.value_or(*whole.zookeeper), !draft.zookeeper);
     if (whole.metadata_store)
-        write_store(out, *found.properties_from, *whole.metadata_store, !draft.metadata_store);
+        write_store(out, *found.properties_from,
+                    draft.metadata_store.value_or(*whole.metadata_store), !draft.metadata_store);
     if (draft.druid) write_druid(out, found, *draft.druid);
     write_suggestions(out, draft.suggested_limits);
     write_suggestions(out, draft.suggested_queries);
-    out.line(0, sections_to_fill_in);
+    if (found.given.webhook) {
+        write_alerting(out, *found.given.webhook);
+    } else {
+        out.line(0, alerting_to_fill_in);
+    }
+    out.line(0, storage_section);
     std::istringstream gaps(gap_text(draft.gaps));
     for (std::string line; std::getline(gaps, line);) out.comment(0, line);
     return as_utf8(out.take());

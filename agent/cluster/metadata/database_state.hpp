@@ -68,6 +68,9 @@ struct ReplicationClient {
     std::optional<LogPosition> replay;
     bool is_logical = false;  ///< a subscriber, such as Debezium
 
+    /// A program that only copies the log replays nothing.
+    bool is_standby() const { return replay && !is_logical; }
+
     bool operator==(const ReplicationClient&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ReplicationClient, (),

@@ -3,6 +3,7 @@
 #include "base/text.hpp"
 #include "config/maintenance.hpp"
 #include "config/sections/sections.hpp"
+#include "config/webhook_format.hpp"
 #include "config/yaml/codecs.hpp"
 #include "config/yaml/section.hpp"
 
@@ -41,13 +42,7 @@ Codec<Webhook> webhook_section() {
         "a map with url_file, format and min_severity",
         {required(key("url_file", &Webhook::url_file, secret_file(),
                       "The file with the URL. Anybody who knows it can send messages.")),
-         key("format", &Webhook::format,
-             one_of<WebhookFormat>({{"alertmanager", WebhookFormat::alertmanager},
-                                    {"slack", WebhookFormat::slack},
-                                    {"mattermost", WebhookFormat::mattermost},
-                                    {"discord", WebhookFormat::discord},
-                                    {"google_chat", WebhookFormat::google_chat},
-                                    {"teams", WebhookFormat::teams}}),
+         key("format", &Webhook::format, one_of(webhook_formats()),
              "The JSON of Alertmanager's webhooks, or a message for a chat. Without this key, the "
              "agent recognizes the URLs of Slack, Discord and Google Chat, and else uses "
              "`alertmanager`."),

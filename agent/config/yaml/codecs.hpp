@@ -60,24 +60,30 @@ Complaint not_one_of(std::string_view text, const std::vector<std::string_view>&
 /// Whether both words are equal if capitals do not count.
 bool is_same_word(std::string_view a, std::string_view b);
 
-/// A codec for a few fixed words. Each word stands for a value. Capitals do not count: people write
-/// PostgreSQL, and Critical.
+/// Capitals do not count: people write PostgreSQL, and Critical.
+template <class M>
+Parsed<M> parse_choice(const Choices<M>& choices, std::string_view text) {
+    std::vector<std::string_view> known;
+    for (const auto& [name, value] : choices) {
+        if (is_same_word(name, text)) return value;
+        known.push_back(name);
+    }
+    return std::unexpected(not_one_of(text, known));
+}
+
+template <class M>
+std::string print_choice(const Choices<M>& choices, const M& value) {
+    return std::ranges::find(choices, value, &Choices<M>::value_type::second)->first;
+}
+
+/// A codec for a few fixed words. Each word stands for a value.
 template <class M>
 Codec<M> one_of(Choices<M> choices) {
     std::vector<std::string_view> names;
     for (const auto& [name, value] : choices) names.push_back(name);
-    auto parse = [choices](std::string_view text) -> Parsed<M> {
-        std::vector<std::string_view> known;
-        for (const auto& [name, value] : choices) {
-            if (is_same_word(name, text)) return value;
-            known.push_back(name);
-        }
-        return std::unexpected(not_one_of(text, known));
-    };
-    auto print = [choices](const M& member) {
-        return std::ranges::find(choices, member, [](const auto& c) { return c.second; })->first;
-    };
-    return scalar_codec<M>(listed(names), parse, print);
+    return scalar_codec<M>(
+        listed(names), [choices](std::string_view text) { return parse_choice(choices, text); },
+        [choices](const M& value) { return print_choice(choices, value); });
 }
 
 }  // namespace druidwatch::config

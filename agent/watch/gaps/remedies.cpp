@@ -91,6 +91,22 @@ std::string grant_repmgr(const config::MetadataStore& store) {
         sql_user(store));
 }
 
+std::string list_standbys(const cluster::MetadataView& store) {
+    std::set<std::string> addresses;
+    for (const auto& node : store.nodes) {
+        const auto* last = node.state.last_answer();
+        if (!last) continue;
+        for (const auto& client : last->answer->clients) {
+            if (client.is_standby() && !client.address.empty()) addresses.insert(client.address);
+        }
+    }
+    return fmt::format(
+        "In the section `metadata_store`, write the primary and each standby into `nodes`, not a "
+        "proxy in front of them. For pods, set `discovery: kubernetes`.{}",
+        addresses.empty() ? ""
+                          : fmt::format(" Standbys connect from {}.", fmt::join(addresses, ", ")));
+}
+
 // Missing sections
 
 const cluster::Master* master_with_properties(const cluster::ClusterView& view) {
@@ -209,8 +225,7 @@ std::string remedy_text(Remedy remedy, const cluster::ClusterView& view,
             return view.zookeeper ? "Add `druid: {}` to the cluster."
                                   : "Add `druid: {routers: [http://HOST:8888]}` to the cluster.";
         case Remedy::list_standbys:
-            return "In the section `metadata_store`, write the primary and each standby into "
-                   "`nodes`, not a proxy in front of them. For pods, set `discovery: kubernetes`.";
+            return list_standbys(*view.metadata);
         case Remedy::list_processes:
             return "In the section `druid`, list each process in `coordinators`, `overlords` or "
                    "`brokers`. Or set `discovery`, so that the agent finds them.";

@@ -1,3 +1,5 @@
+#include <filesystem>
+
 #include "cli/arguments/options.hpp"
 #include "support/catch.hpp"
 
@@ -151,6 +153,39 @@ TEST_CASE("an IPv6 address to listen on may lack its brackets, but not its port"
     // An address without a port.
     CHECK(error_of({"--web.listen-address=::1"}) ==
           "--web.listen-address ::1: write HOST:PORT, such as :19105");
+}
+
+TEST_CASE("a webhook and a database login complete an address") {
+    const auto given =
+        options_of({"run", "http://router:8888", "--webhook.url-file=env:WEBHOOK",
+                    "--webhook.format=Teams", "--metadata.password-file=db.password"})
+            .given;
+    CHECK(given.webhook->url_file == "env:WEBHOOK");
+    CHECK(given.webhook->format == config::WebhookFormat::teams);
+    CHECK(given.database_password_file == std::filesystem::current_path() / "db.password");
+
+    CHECK(error_of({"run", "--webhook.url-file=env:WEBHOOK"}).contains("needs an ADDRESS"));
+    CHECK(error_of({"run", "zk1:2181", "--webhook.format=slack"}).contains("needs --webhook.url"));
+    CHECK(error_of({"discover", "zk1:2181", "--webhook.url-file=a", "--webhook.format=slak"})
+              .contains("slack"));
+    const auto pasted = error_of({"run", "zk1:2181", "--webhook.url-file=https://chat/hunter2"});
+    CHECK(pasted.contains("env:NAME"));
+    CHECK(!pasted.contains("hunter2"));
+}
+
+TEST_CASE("a variable stands for --url, unless the command has another source") {
+    const auto with_variable = [](const std::vector<std::string>& arguments) {
+        return parse_options(arguments, "http://watch1:19105").value();
+    };
+    CHECK(with_variable({"status"}).url == "http://watch1:19105");
+    CHECK(with_variable({"status", "--url=http://watch2:19105"}).url == "http://watch2:19105");
+    CHECK(with_variable({"ok-to-stop", "b1:8082"}).has_url);
+    CHECK(!with_variable({"ok-to-stop", "b1:8082", "--config.file=a.yml"}).has_url);
+    CHECK(with_variable({"replay"}).address == "http://watch1:19105");
+    CHECK(with_variable({"replay", "saved"}).address == "saved");
+    CHECK(!with_variable({"check"}).has_url);
+    CHECK(
+        parse_options({"status"}, "ftp://watch1").error().message.starts_with("DRUIDWATCH_URL: "));
 }
 
 TEST_CASE("pages are served below the external URL's path unless told otherwise") {
