@@ -4,7 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "base/json_fields.hpp"
+#include "base/utf8.hpp"
 #include "cli/api_client/reading.hpp"
+#include "cli/version.hpp"
 #include "invariants/catalog.hpp"
 
 namespace druidwatch::cli {
@@ -31,7 +34,6 @@ ApiWitness read_witness(const json::object& object) {
 }
 
 ApiAlert read_alert(const json::object& object) {
-    const auto* changes = object.if_contains("changed_before");
     return {.name = text_of(object, "alert"),
             .severity = text_of(object, "severity"),
             .cluster = text_of(object, "druid_cluster"),
@@ -45,12 +47,11 @@ ApiAlert read_alert(const json::object& object) {
             .cause = text_of(object, "probable_cause"),
             .runbook_url = text_of(object, "runbook_url"),
             .evidence = each_of(object, "evidence", read_witness),
-            .first_step = object.contains("first_step") ? text_of(object, "first_step") : "",
+            .first_step = text_of(object, "first_step"),
             .over_since = maybe_time_of(object, "over_since"),
             .restart_awaited_until = maybe_time_of(object, "restart_awaited_until"),
-            .changed_before = changes ? json::value_to<std::vector<std::string>>(*changes)
-                                      : std::vector<std::string>(),
-            .differs = object.contains("differs") ? text_of(object, "differs") : ""};
+            .changed_before = json::value_to<std::vector<std::string>>(object.at("changed_before")),
+            .differs = text_of(object, "differs")};
 }
 
 ApiNode read_node(const json::object& object) {
@@ -128,67 +129,39 @@ ApiRefusal read_refusal(const json::object& object) {
             text_of(object, "remedy")};
 }
 
-/// An older agent tells only the refused questions. A host without an address refuses each one.
-std::vector<ApiGap> read_gaps(const json::object& cluster,
-                              const std::vector<ApiRefusal>& refusals) {
-    std::vector<ApiGap> gaps;
-    if (const auto* listed = cluster.if_contains("not_watched")) {
-        for (const auto& gap : listed->as_array()) {
-            if (!gap.at("nodes").as_array().empty())
-                gaps.push_back(
-                    {text_of(gap.as_object(), "what"), text_of(gap.as_object(), "remedy")});
-        }
-        return gaps;
-    }
-    for (const auto& refusal : refusals) {
-        auto what = refusal.node + ": " + refusal.said;
-        if (std::ranges::count(gaps, what, &ApiGap::what) == 0)
-            gaps.push_back({std::move(what), refusal.remedy});
-    }
-    return gaps;
+ApiGap read_gap(const json::object& object) {
+    return {text_of(object, "what"), text_of(object, "remedy")};
 }
 
 ApiCluster read_cluster(const json::object& object) {
     ApiCluster cluster{.name = text_of(object, "name"),
                        .sentence = text_of(object, "sentence"),
                        .tiers = each_of(object, "tiers", read_tier),
-                       .refusals = each_of(object, "refused_questions", read_refusal)};
-    cluster.gaps = read_gaps(object, cluster.refusals);
-    if (object.contains("windows")) cluster.windows = each_of(object, "windows", read_window);
-    if (object.contains("supervisors"))
-        cluster.supervisors = each_of(object, "supervisors", read_supervisor);
-    if (object.contains("data_sources"))
-        cluster.data_sources = each_of(object, "data_sources", read_data_source);
-    if (object.contains("workers")) cluster.workers = each_of(object, "workers", read_worker);
-    cluster.free_slots = maybe_count_of(object, "free_slots");
-    if (object.contains("named_queries"))
-        cluster.named_queries = each_of(object, "named_queries", read_named_query);
+                       .refusals = each_of(object, "refused_questions", read_refusal),
+                       .supervisors = each_of(object, "supervisors", read_supervisor),
+                       .gaps = each_of(object, "not_watched", read_gap),
+                       .windows = each_of(object, "windows", read_window),
+                       .named_queries = each_of(object, "named_queries", read_named_query),
+                       .data_sources = each_of(object, "data_sources", read_data_source),
+                       .workers = each_of(object, "workers", read_worker),
+                       .free_slots = maybe_count_of(object, "free_slots")};
     if (const auto& healthy = object.at("stands"); !healthy.is_null()) {
         cluster.healthy = healthy.as_bool();
     }
     for (const auto& element : object.at("invariants").as_array()) {
         const auto& verdict = element.as_object();
-        const bool is_explained =
-            verdict.contains("explained_by") && !text_of(verdict, "explained_by").empty();
-        if (text_of(verdict, "state") != "unknown" || is_explained) continue;
+        if (text_of(verdict, "state") != "unknown" || !text_of(verdict, "explained_by").empty())
+            continue;
         cluster.unknowns.push_back({text_of(verdict, "tier"), text_of(verdict, "name"),
                                     text_of(verdict, "node"), text_of(verdict, "text")});
     }
     return cluster;
 }
 
-/// nullopt for agents that do not tell it yet.
-std::optional<std::string> read_config_file(const json::object& state) {
-    if (!state.contains("config_file")) return {};
-    return text_of(state, "config_file");
-}
-
-/// Empty for agents that do not tell it yet.
 std::vector<ApiReceiver> read_undelivered(const json::object& alerts) {
     std::vector<ApiReceiver> undelivered;
     for (const auto& [key, kind, name] :
          {std::tuple("alertmanagers", "Alertmanager ", "url"), {"webhooks", "The ", "name"}}) {
-        if (!alerts.contains(key)) continue;
         for (const auto& element : alerts.at(key).as_array()) {
             ApiReceiver one{kind + text_of(element.as_object(), name),
                             text_of(element.as_object(), "error")};
@@ -196,6 +169,14 @@ std::vector<ApiReceiver> read_undelivered(const json::object& alerts) {
         }
     }
     return undelivered;
+}
+
+std::string why_unreadable(std::string_view answer, std::string_view error) {
+    const auto of_agent = std::string(string_at(parse_json(answer), "version"));
+    if (of_agent.empty() || of_agent == version())
+        return fmt::format("this is not an answer of druidwatch: {}", error);
+    return fmt::format("the agent is druidwatch {}, and this command is {}: use the same version",
+                       without_control_characters(of_agent), version());
 }
 
 }  // namespace
@@ -212,14 +193,13 @@ std::expected<AgentView, std::string> read_agent_view(std::string_view clusters,
             std::max(time_of(reported, "taken"), time_of(troubles.as_object(), "taken"));
         return AgentView{.agent = text_of(reported, "agent"),
                          .version = text_of(reported, "version"),
-                         .config_file = read_config_file(reported),
+                         .config_file = text_of(reported, "config_file"),
                          .taken = taken,
                          .clusters = each_of(reported, "clusters", read_cluster),
                          .alerts = each_of(troubles.as_object(), "alerts", read_alert),
                          .undelivered = read_undelivered(troubles.as_object())};
     } catch (const std::exception& error) {
-        return std::unexpected(
-            fmt::format("this is not an answer of druidwatch: {}", error.what()));
+        return std::unexpected(why_unreadable(clusters, error.what()));
     }
 }
 

@@ -36,7 +36,7 @@ struct ApiAlert {
     std::string cause;  ///< empty if no other alert is the cause
     std::string runbook_url;
     std::vector<ApiWitness> evidence;
-    std::string first_step{};              ///< empty from an older agent
+    std::string first_step{};
     std::optional<WallTime> over_since{};  ///< set if the alert is only kept open
     std::optional<WallTime> restart_awaited_until{};
     std::vector<std::string> changed_before{};
@@ -142,11 +142,11 @@ struct ApiCluster {
     std::vector<ApiUnknown> unknowns;
     std::vector<ApiRefusal> refusals;
     std::vector<ApiSupervisor> supervisors{};
-    std::vector<ApiGap> gaps{};  ///< only those that nodes show
+    std::vector<ApiGap> gaps{};
     std::vector<ApiWindow> windows{};
     std::vector<ApiNode> named_queries{};
-    std::vector<ApiDataSource> data_sources{};  ///< trouble first; empty from an older agent
-    std::vector<ApiWorker> workers{};           ///< empty from an older agent
+    std::vector<ApiDataSource> data_sources{};  ///< trouble first
+    std::vector<ApiWorker> workers{};
     std::optional<std::int64_t> free_slots{};
 };
 
@@ -159,7 +159,7 @@ struct ApiReceiver {
 struct AgentView {
     std::string agent;
     std::string version;
-    /// Empty: a quickstart is watched. nullopt: an older agent, which does not tell it.
+    /// Empty: a quickstart is watched. nullopt: the view is of a past moment.
     std::optional<std::string> config_file{};
     WallTime taken;
     std::vector<ApiCluster> clusters;

@@ -33,7 +33,6 @@ net::Task<void> look_again(AgentApi& agent, Drill& drill, const std::string& fro
         co_return;
     }
     drill.take_view(*view);
-    // An agent before 0.4.0 has no incidents.
     const auto answer = co_await agent.get("/api/v1/incidents?from=" + from);
     if (auto incidents = answer ? read_incidents(*answer) : std::nullopt)
         drill.take_incidents(*std::move(incidents));

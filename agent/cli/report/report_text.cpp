@@ -94,7 +94,6 @@ Rows fault_rows(const json::object& incident) {
 
 Rows window_rows(const json::object& object) {
     Rows rows{{"maintenance of", "from", "to", "set by", "reason"}};
-    if (!object.contains("windows")) return rows;  // an older agent
     for (const auto& one : objects_in(object, "windows")) {
         const auto author = text_of(one, "set_by");
         rows.push_back({text_of(one, "title"), time_at(one, "from"), time_at(one, "to"),

@@ -28,4 +28,7 @@ std::string window_list(const ApiCluster& cluster, const Look& look);
 /// What could not be checked, with each reason only once; empty if everything could be.
 std::string unknown_list(const ApiCluster& cluster, const Look& look);
 
+/// What the agent does not watch, each with its remedy.
+std::string unwatched_list(const ApiCluster& cluster, const Look& look);
+
 }  // namespace druidwatch::cli

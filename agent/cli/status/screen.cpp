@@ -19,14 +19,14 @@ Colour colour_of(const ApiCluster& cluster, const AgentView& view) {
     return troubled ? Colour::yellow : Colour::green;
 }
 
-/// Which configuration the agent uses; empty if it does not tell.
+/// Which configuration the agent uses; empty for a past moment.
 std::string config_words(const AgentView& view) {
     if (!view.config_file) return {};
     return view.config_file->empty() ? ", configuration: a Druid quickstart on its localhost"
                                      : ", configuration: " + *view.config_file;
 }
 
-std::string with_gap(const std::string& part) { return part.empty() ? "" : "\n" + part; }
+std::string as_paragraph(const std::string& part) { return part.empty() ? "" : "\n" + part; }
 
 }  // namespace
 
@@ -36,10 +36,11 @@ std::string status_screen(const AgentView& view, const Look& look) {
         text += painted(wrapped(without_control_characters(cluster.sentence), 0, look.columns),
                         colour_of(cluster, view), look);
         text += "\n\n" + tier_table(cluster, view.taken, look);
-        text += with_gap(data_source_table(cluster, look));
-        text += with_gap(window_list(cluster, look));
-        text += with_gap(alert_list(view, cluster.name, look));
-        text += with_gap(unknown_list(cluster, look));
+        text += as_paragraph(data_source_table(cluster, look));
+        text += as_paragraph(window_list(cluster, look));
+        text += as_paragraph(alert_list(view, cluster.name, look));
+        text += as_paragraph(unknown_list(cluster, look));
+        text += as_paragraph(unwatched_list(cluster, look));
         text += "\n";
     }
     if (const auto own = alert_list(view, "", look); !own.empty()) {

@@ -121,12 +121,17 @@ std::string unknown_list(const ApiCluster& cluster, const Look& look) {
         text +=
             "\n" + indented("not checked: " + words_of(concerned[description]), Colour::none, look);
     }
+    if (text.empty()) return text;
+    return painted("Could not be checked", Colour::bold, look) + "\n" + text;
+}
+
+std::string unwatched_list(const ApiCluster& cluster, const Look& look) {
+    std::string text;
     for (const auto& [what, remedy] : cluster.gaps) {
         text += "? " + wrapped(without_control_characters(what), 2, look.columns);
         text += "\n" + indented("remedy: " + remedy, Colour::none, look);
     }
-    if (text.empty()) return text;
-    return painted("Could not be checked", Colour::bold, look) + "\n" + text;
+    return text.empty() ? text : painted("Not watched", Colour::bold, look) + "\n" + text;
 }
 
 }  // namespace druidwatch::cli

@@ -66,19 +66,15 @@ std::optional<alerting::PeerState> proved_state(std::string_view name) {
 /// would get both its end and the alert again and again.
 alerting::PeerVerdicts::Proved proved_by(const json::object& cluster) {
     alerting::PeerVerdicts::Proved proved;
-    const auto* verdicts = cluster.if_contains("invariants");
-    if (!verdicts) return proved;
-    for (const auto& value : verdicts->as_array()) {
+    for (const auto& value : cluster.at("invariants").as_array()) {
         const auto& verdict = value.as_object();
         const auto state = proved_state(text(verdict.at("state")));
-        const auto* by_peer = verdict.if_contains("by_peer");    // older agents do not tell it
         const auto tier = parse_tier(text(verdict.at("tier")));  // newer agents may have more
-        if (!state || !tier || (by_peer && *by_peer == true)) continue;
-        const auto* kept = verdict.if_contains("kept");
+        if (!state || !tier || verdict.at("by_peer") == true) continue;
         proved.emplace(alerting::AlertKey{text(cluster.at("name")), *tier, text(verdict.at("name")),
                                           text(verdict.at("node")),
                                           std::string(string_at(value, "datasource"))},
-                       kept && *kept == true ? alerting::PeerState::kept : *state);
+                       verdict.at("kept") == true ? alerting::PeerState::kept : *state);
     }
     return proved;
 }
@@ -91,24 +87,7 @@ std::set<alerting::LabelSet> alerts_in(const json::value& sends) {
     return alerts;
 }
 
-/// An older agent does not tell which alerts it sends. We know what it proves, but not with which
-/// severity it sends that.
-std::set<alerting::LabelSet> alerts_of_older_agent(const PeerReport& report) {
-    using invariants::Severity;
-    std::set<alerting::LabelSet> alerts;
-    for (const auto& [cluster, proved] : report.proved) {
-        for (const auto& [key, state] : proved) {
-            if (state == alerting::PeerState::holds) continue;
-            for (const auto severity :
-                 {Severity::critical, Severity::warning, Severity::info, Severity::none}) {
-                alerts.insert(alerting::labels_of({.key = key, .severity = severity}));
-            }
-        }
-    }
-    return alerts;
-}
-
-/// Older agents do not tell their windows, or have none for nodes, or accept no losses.
+/// During an upgrade, the peer is of the last release, and may lack a list.
 void add_windows(PeerReport& report, const json::object& root) {
     for (const auto* key : {"maintenance", "maintenance_of_nodes", "acceptances"}) {
         if (!root.contains(key)) continue;
@@ -133,8 +112,7 @@ std::expected<PeerReport, std::string> read_peer_report(std::string_view documen
             report.clusters[text(object.at("name"))] = probe_status_of(object, *taken);
             report.proved[text(object.at("name"))] = proved_by(object);
         }
-        const auto* sends = root.if_contains("sends");
-        report.sends = sends ? alerts_in(*sends) : alerts_of_older_agent(report);
+        report.sends = alerts_in(root.at("sends"));
         add_windows(report, root);
         if (const auto* told = root.if_contains("told")) report.told = alerting::read_told(*told);
         if (const auto* rolls = root.if_contains("rolls")) report.rolls = read_roll_claims(*rolls);

@@ -40,6 +40,12 @@ TEST_CASE("an answer that is not from an agent is an error") {
     }
 }
 
+TEST_CASE("if the answer of another release can't be read, the error names that release") {
+    CHECK(read_agent_view(R"({"agent": "watch1", "version": "0.4.0"})", no_alerts())
+              .error()
+              .starts_with("the agent is druidwatch 0.4.0, and this command is "));
+}
+
 TEST_CASE("the exit status follows the worst alert") {
     CHECK(exit_status(view_of(clusters_answer("true"), no_alerts())) == 0);
     CHECK(exit_status(view_of(clusters_answer("null"), no_alerts())) == 3);

@@ -58,24 +58,19 @@ TEST_CASE("each missing answer is printed once, with every invariant that needs 
               "Could not be checked\n"
               "? conf is not whitelisted: add it to 4lw.commands.whitelist\n"
               "    not checked: zookeeper MemberForeign of zk2:2181, zookeeper LearnersOutOfSync "
-              "of 2 nodes, zookeeper EnsembleSizeUnsafe\n"
-              "? zk2:2181: not in the whitelist\n"
-              "    remedy: whitelist conf\n"));
+              "of 2 nodes, zookeeper EnsembleSizeUnsafe\n"));
 }
 
-TEST_CASE("of the agent's list of gaps, only those that nodes show are printed") {
-    std::string clusters(clusters_answer());
-    clusters.insert(clusters.find(R"("refused_questions")"), R"("not_watched": [
-        {"what": "ZooKeeper", "nodes": ["zk1:2181"], "remedy": "check the name"},
-        {"what": "The load balancer", "nodes": [], "remedy": "add it"}],)");
-    const auto screen = status_screen(view_of(clusters, no_alerts()), plain);
-    CHECK(has(screen, "? ZooKeeper\n    remedy: check the name\n"));
-    CHECK(!has(screen, "The load balancer"));
-    CHECK(!has(screen, "whitelist conf"));
+TEST_CASE("each gap is printed with its remedy") {
+    CHECK(has(screen_of(),
+              "\n\nNot watched\n"
+              "? Some checks of ZooKeeper\n    remedy: Allow conf.\n"
+              "? The load balancer\n    remedy: Add it.\n"));
 }
 
 TEST_CASE("the last line names the agent and its configuration") {
     auto view = view_of(clusters_answer(), no_alerts());
+    view.config_file.reset();
     CHECK(status_screen(view, plain).ends_with("by watch1:19105, druidwatch 0.1.0\n"));
     view.config_file = "/etc/druidwatch/druidwatch.yml";
     CHECK(

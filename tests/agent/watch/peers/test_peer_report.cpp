@@ -12,7 +12,7 @@ namespace {
 
 std::string document(std::string_view nodes, std::string_view more_tiers = "") {
     return fmt::format(R"({{"agent":"watch2:19105","version":"1","taken":"2026-11-24T08:15:10.500Z",
-        "clusters":[{{"name":"production","tiers":[{{"tier":"zookeeper","nodes":[{}]}}{}]}}]}})",
+        "sends":[],"clusters":[{{"name":"production","invariants":[],"tiers":[{{"tier":"zookeeper","nodes":[{}]}}{}]}}]}})",
                        nodes, more_tiers);
 }
 
@@ -63,11 +63,11 @@ TEST_CASE("an answer is never in the future, even if the peer's clock was set ba
 TEST_CASE("a verdict counts if the peer itself has proved it") {
     const auto report =
         read_peer_report(R"({"agent":"watch2:19105","taken":"2026-11-24T08:15:10.500Z",
-        "clusters":[{"name":"production","tiers":[],"invariants":[
-            {"tier":"master","name":"NodeDown","node":"m1:8081","state":"violated"},
-            {"tier":"master","name":"NoneServing","node":"","state":"holds","by_peer":false},
+        "sends":[],"clusters":[{"name":"production","tiers":[],"invariants":[
+            {"tier":"master","name":"NodeDown","node":"m1:8081","state":"violated","by_peer":false,"kept":false},
+            {"tier":"master","name":"NoneServing","node":"","state":"holds","by_peer":false,"kept":false},
             {"tier":"master","name":"NodeDown","node":"m2:8081","state":"holds","by_peer":true},
-            {"tier":"broker","name":"NodeDown","node":"b1:8082","state":"holds","kept":true},
+            {"tier":"broker","name":"NodeDown","node":"b1:8082","state":"holds","by_peer":false,"kept":true},
             {"tier":"zookeeper","name":"QuorumLost","node":"","state":"unknown"}]}]})");
     REQUIRE(report);
     using State = alerting::PeerState;
@@ -91,7 +91,7 @@ TEST_CASE("a peer tells which alerts it sends") {
 TEST_CASE("a peer tells its maintenance windows") {
     const auto report = read_peer_report(
         R"({"agent":"watch2:19105","taken":"2026-11-24T08:15:10.500Z","clusters":[],
-            "maintenance":[{"match":{"tier":"broker"},"from":"2026-11-24T08:15:00.000Z",
+            "sends":[],"maintenance":[{"match":{"tier":"broker"},"from":"2026-11-24T08:15:00.000Z",
                             "to":"2026-11-24T09:15:00.000Z"}]})");
     REQUIRE(report);
     const WallTime from{std::chrono::seconds{1'795'508'100}};
@@ -101,28 +101,13 @@ TEST_CASE("a peer tells its maintenance windows") {
             .match = {{"tier", "broker"}}, .from = from, .to = from + 1h, .peer = report->agent}});
 }
 
-TEST_CASE("an older peer sends what it proves, with any severity") {
-    const auto report =
-        read_peer_report(R"({"agent":"watch2:19105","taken":"2026-11-24T08:15:10.500Z",
-        "clusters":[{"name":"production","tiers":[],"invariants":[
-            {"tier":"broker","name":"NoneServing","node":"","state":"holds"},
-            {"tier":"master","name":"NodeDown","node":"m1:8081","state":"violated"}]}]})");
-    REQUIRE(report);
-    CHECK(report->sends.size() == 4);
-    CHECK(report->sends.contains({{"alertname", "DruidHaNodeDown"},
-                                  {"druid_cluster", "production"},
-                                  {"node", "m1:8081"},
-                                  {"severity", "warning"},
-                                  {"tier", "master"}}));
-}
-
 TEST_CASE("an answer that is not from druidwatch is an error") {
     for (
         const auto* other :
         {"", "<html>", "[]", "{}", R"({"agent":1})", R"({"agent":"a","taken":"b","clusters":[]})",
          R"({"agent":"a","taken":"2026-11-24T09:00:00Z","clusters":[{}]})",
          R"({"agent":"a","taken":"2026-11-24T09:00:00Z","clusters":[],"sends":[1]})",
-         R"({"agent":"a","taken":"2026-11-24T09:00:00Z","clusters":[],"maintenance":[{"match":{}}]})"}) {
+         R"({"agent":"a","taken":"2026-11-24T09:00:00Z","clusters":[],"sends":[],"maintenance":[{"match":{}}]})"}) {
         CAPTURE(other);
         CHECK(!read_peer_report(other));
     }
