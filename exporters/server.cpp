@@ -22,7 +22,6 @@
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/http/admin_socket.hpp"
 #include "exporters/web/http/connection.hpp"
-#include "exporters/web/http/listen_address.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
 #include "net/loop/awaited_error.hpp"
@@ -50,8 +49,7 @@ std::string prefix_of(const WebSettings& settings) {
     cannot_listen(address, error.message() + (is_taken ? ". Is another druidwatch running?" : "."));
 }
 
-tcp::endpoint resolve(asio::io_context& io, const ListenAddress& address,
-                      std::string_view written) {
+tcp::endpoint resolve(asio::io_context& io, const Endpoint& address, std::string_view written) {
     if (address.host.empty()) return {tcp::v6(), address.port};
     boost::system::error_code error;
     const auto found = tcp::resolver(io).resolve(address.host, std::to_string(address.port),
@@ -60,21 +58,20 @@ tcp::endpoint resolve(asio::io_context& io, const ListenAddress& address,
     return *found.begin();
 }
 
-tcp::acceptor listen(asio::io_context& io, const std::string& written) {
-    const auto address = parse_listen_address(written);
-    if (!address) cannot_listen(written, "it is not HOST:PORT.");
-    auto endpoint = resolve(io, *address, written);
+tcp::acceptor listen(asio::io_context& io, const Endpoint& address) {
+    const auto written = to_string(address);
+    auto endpoint = resolve(io, address, written);
     tcp::acceptor acceptor(io);
     boost::system::error_code error;
     acceptor.open(endpoint.protocol(), error);
-    if (error && address->host.empty()) {
+    if (error && address.host.empty()) {
         // On a host without IPv6, 0.0.0.0 stands for every address.
-        endpoint = {tcp::v4(), address->port};
+        endpoint = {tcp::v4(), address.port};
         acceptor.open(endpoint.protocol(), error);
     }
     if (error) cannot_listen(written, error);
     acceptor.set_option(tcp::acceptor::reuse_address(true), error);
-    if (address->host.empty()) acceptor.set_option(asio::ip::v6_only(false), error);
+    if (address.host.empty()) acceptor.set_option(asio::ip::v6_only(false), error);
     if (acceptor.bind(endpoint, error); error) cannot_listen(written, error);
     if (acceptor.listen(tcp::acceptor::max_listen_connections, error); error) {
         cannot_listen(written, error);

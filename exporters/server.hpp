@@ -21,7 +21,7 @@ class ReloadRequests;
 class WindowRequests;
 
 struct WebSettings {
-    std::vector<std::string> listen_addresses{":19105"};
+    std::vector<Endpoint> listen_addresses{{"", 19105}};
     /// Sockets that listen already; if there are any, `listen_addresses` does not count.
     std::vector<int> sockets{};
     /// nullopt: the path of `external_url`, as in Prometheus.

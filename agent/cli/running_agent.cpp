@@ -44,14 +44,11 @@ std::string path_for_browsers(const Options& options) {
 }
 
 exporters::WebSettings web_settings(const Options& options, const os::Log& log) {
-    exporters::WebSettings settings{.listen_addresses = {},
+    exporters::WebSettings settings{.listen_addresses = options.listen,
                                     .external_url = options.external_url,
                                     .links = {.runbooks = path_for_browsers(options) + "/runbooks"},
                                     .config_file = options.web_config_file,
                                     .log = log};
-    for (const auto& endpoint : options.listen) {
-        settings.listen_addresses.push_back(to_string(endpoint));
-    }
     settings.sockets = options.sockets;
     settings.route_prefix = options.route_prefix;  // has the URL's path already, unless it was set
     return settings;

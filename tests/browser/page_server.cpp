@@ -86,7 +86,7 @@ int main(int argc, char** argv) {
     archive->record(std::exchange(events, {}));
     watch::SnapshotBoard board;
     exporters::WebServer server(
-        {.listen_addresses = {"127.0.0.1:0"},
+        {.listen_addresses = {{"127.0.0.1", 0}},
          .links = {.runbooks = "https://runbooks.example"},
          .history = std::make_shared<exporters::HistoryLookup>(archive),
          .recording = std::make_shared<exporters::RecordingLookup>(recorded.path())},

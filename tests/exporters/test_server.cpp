@@ -142,7 +142,7 @@ TEST_CASE("stopping ends every connection, and a second stop does nothing") {
 TEST_CASE("the board may publish after the server is gone") {
     watch::SnapshotBoard board;
     {
-        WebServer server({.listen_addresses = {"127.0.0.1:0"}}, board);
+        WebServer server({.listen_addresses = {{"127.0.0.1", 0}}}, board);
     }
     board.publish(healthy_snapshot());
 }
@@ -151,7 +151,7 @@ TEST_CASE("the error for an address in use names it and says what to do") {
     Served served;
     const auto taken = "127.0.0.1:" + std::to_string(served.server.listening().front().port);
     for (const auto& address : {taken, std::string("nonsense"), std::string("192.0.2.1:0")}) {
-        WebServer second({.listen_addresses = {address}}, served.board);
+        WebServer second({.listen_addresses = {parse_endpoint(address).value()}}, served.board);
         CHECK_THROWS_WITH(second.start(), Contains("cannot listen on " + address) &&
                                               Contains("--web.listen-address"));
         if (address == taken) {
@@ -165,7 +165,7 @@ TEST_CASE("the error for an address in use names it and says what to do") {
 TEST_CASE("without a host, the server listens on IPv6 and on IPv4, as Prometheus does") {
     watch::SnapshotBoard board;
     board.publish(healthy_snapshot());
-    WebServer server({.listen_addresses = {":0"}}, board);
+    WebServer server({.listen_addresses = {{"", 0}}}, board);
     server.start();
     boost::asio::io_context io;
     boost::asio::ip::tcp::socket six(io);
@@ -186,7 +186,7 @@ TEST_CASE("the prefix is the path of the external URL, unless another one is set
     watch::SnapshotBoard board;
     board.publish(healthy_snapshot());
     const auto status = [&](WebSettings settings, const std::string& path) {
-        settings.listen_addresses = {"127.0.0.1:0"};
+        settings.listen_addresses = {{"127.0.0.1", 0}};
         settings.external_url = "https://ops.example/druidwatch/";
         WebServer server(settings, board);
         server.start();

@@ -7,7 +7,6 @@
 #include <map>
 #include <optional>
 
-#include <arpa/inet.h>
 #include <boost/program_options.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
@@ -206,19 +205,12 @@ std::optional<std::string> read_value(const po::variables_map& flags, const char
     return {};
 }
 
-/// Whether the host is an IPv6 address, with or without a zone: fe80::1%eth0.
-bool is_ipv6(const std::string& host) {
-    in6_addr address{};
-    return inet_pton(AF_INET6, host.substr(0, host.find('%')).c_str(), &address) == 1;
-}
-
 /// Reads an address to listen on. ":19105" and "0.0.0.0:19105" mean every address, IPv6 and IPv4.
-/// Programs written in Go, such as Prometheus and its exporters, do the same. An IPv6 address may
-/// lack its brackets, because the first release accepted that: fd00::5:19105 is [fd00::5]:19105.
+/// Programs written in Go, such as Prometheus and its exporters, do the same.
 std::optional<Endpoint> parse_listen(const std::string& text) {
     const bool port_only = text.starts_with(':') && text.rfind(':') == 0;
     auto endpoint = parse_endpoint(port_only ? "0.0.0.0" + text : text);
-    if (!endpoint || (endpoint->host.contains(':') && !is_ipv6(endpoint->host))) return {};
+    if (!endpoint || (endpoint->host.contains(':') && !text.starts_with('['))) return {};
     if (endpoint->host == "0.0.0.0") endpoint->host.clear();
     return endpoint;
 }
@@ -229,7 +221,8 @@ std::optional<std::string> read_listen(const po::variables_map& flags, Options& 
     for (const auto& text : flags["web.listen-address"].as<std::vector<std::string>>()) {
         const auto endpoint = parse_listen(text);
         if (!endpoint) {
-            return fmt::format("--web.listen-address {}: write HOST:PORT, such as :19105", text);
+            return fmt::format(
+                "--web.listen-address {}: write HOST:PORT, such as :19105 or [::1]:19105", text);
         }
         options.listen.push_back(*endpoint);
     }

@@ -42,7 +42,7 @@ class WebFile {
 struct Served {
     explicit Served(exporters::WebLimits limits = {}, exporters::FeedIntervals intervals = {},
                     const std::string& config_file = {})
-        : server({.listen_addresses = {"127.0.0.1:0"},
+        : server({.listen_addresses = {{"127.0.0.1", 0}},
                   .limits = limits,
                   .events = intervals,
                   .config_file = config_file},

@@ -25,7 +25,7 @@ struct WithPast {
     TemporaryFolder folder;
     watch::SnapshotBoard board;
     exporters::WebServer server{
-        {.listen_addresses = {"127.0.0.1:0"},
+        {.listen_addresses = {{"127.0.0.1", 0}},
          .recording = std::make_shared<exporters::RecordingLookup>(folder.path())},
         board};
 };

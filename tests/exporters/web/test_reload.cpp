@@ -19,7 +19,7 @@ class Reloading {
   public:
     explicit Reloading(ReloadRequests::Errors errors, const std::string& config_file = {})
         : errors_(std::move(errors)),
-          server_({.listen_addresses = {"127.0.0.1:0"},
+          server_({.listen_addresses = {{"127.0.0.1", 0}},
                    .reload = std::make_shared<const ReloadRequests>(
                        [this](ReloadRequests::WhenDone done) {
                            ++wishes_;
@@ -88,7 +88,7 @@ TEST_CASE("an answer after the end of the server does no harm") {
     std::atomic<bool> asked = false;
     {
         WebServer server(
-            {.listen_addresses = {"127.0.0.1:0"},
+            {.listen_addresses = {{"127.0.0.1", 0}},
              .reload = std::make_shared<const ReloadRequests>([&](ReloadRequests::WhenDone late) {
                  done = std::move(late);
                  asked = true;
@@ -108,7 +108,7 @@ TEST_CASE("an answer after the end of the server does no harm") {
 TEST_CASE(
     "/config shows the configuration in use, with the paths of secrets, but without secrets") {
     watch::SnapshotBoard board;
-    WebServer server({.listen_addresses = {"127.0.0.1:0"}}, board);
+    WebServer server({.listen_addresses = {{"127.0.0.1", 0}}}, board);
     auto snapshot = *healthy_snapshot();
     config::Config config;
     config.clusters.push_back(small_cluster());

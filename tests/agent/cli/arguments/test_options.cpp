@@ -142,17 +142,14 @@ TEST_CASE("listen addresses may be repeated, and a wildcard is every address, as
                       "--web.listen-address=[::1]:82", "--web.listen-address=127.0.0.1:83"})
               .listen == std::vector<Endpoint>{{"", 80}, {"", 81}, {"::1", 82}, {"127.0.0.1", 83}});
     CHECK(error_of({"--web.listen-address=19105"}) ==
-          "--web.listen-address 19105: write HOST:PORT, such as :19105");
+          "--web.listen-address 19105: write HOST:PORT, such as :19105 or [::1]:19105");
 }
 
-TEST_CASE("an IPv6 address to listen on may lack its brackets, but not its port") {
-    CHECK(options_of({"--web.listen-address=fd00::5:19105", "--web.listen-address=::1:44010",
-                      "--web.listen-address=[fe80::1%eth0]:19105"})
-              .listen ==
-          std::vector<Endpoint>{{"fd00::5", 19105}, {"::1", 44010}, {"fe80::1%eth0", 19105}});
-    // An address without a port.
-    CHECK(error_of({"--web.listen-address=::1"}) ==
-          "--web.listen-address ::1: write HOST:PORT, such as :19105");
+TEST_CASE("an IPv6 address to listen on needs its brackets") {
+    CHECK(options_of({"--web.listen-address=[fe80::1%eth0]:19105"}).listen ==
+          std::vector<Endpoint>{{"fe80::1%eth0", 19105}});
+    CHECK(error_of({"--web.listen-address=fd00::5:19105"}).ends_with("or [::1]:19105"));
+    CHECK(error_of({"--web.listen-address=::1"}).ends_with("or [::1]:19105"));
 }
 
 TEST_CASE("a webhook and a database login complete an address") {
