@@ -48,9 +48,6 @@ std::string remedy_for(Kind kind, const std::string& file) {
 std::string trouble_in(std::string_view text, const std::string& file, PemContent wanted,
                        std::string_view said) {
     if (text.empty()) return "it is empty";
-    if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-        return "it is UTF-16: save it as UTF-8";
-    }
     if (const auto kind = kind_of_asn1(text)) return remedy_for(*kind, file);
     const bool has_certificate = text.contains("BEGIN CERTIFICATE");
     const bool has_key = text.contains("PRIVATE KEY");

@@ -68,11 +68,7 @@ std::string_view without_white_space(std::string_view text) {
 Parsed<std::string> clean_secret(std::string_view text, const std::string& where) {
     constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
     if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
-    if (text.contains('\0')) {
-        return complain(fmt::format("the secret in {} is UTF-16 or binary", where),
-                        "save it as UTF-8");
-    }
-    if (!is_utf8(text)) {
+    if (text.contains('\0') || !is_utf8(text)) {
         return complain(fmt::format("the secret in {} is not UTF-8 text", where),
                         "save it as UTF-8");
     }

@@ -18,32 +18,6 @@ using Chunk = std::array<char, 1 << 16>;
 
 constexpr auto gzip_magic = "\x1f\x8b"sv;
 
-/// Says what to do if the text begins as another kind of file; else returns nothing.
-std::string_view other_kind_of_file(std::string_view text) {
-    struct Kind {
-        std::string_view magic;
-        std::string_view remedy;
-        std::size_t offset = 0;
-    };
-    constexpr auto utf16 = "this is UTF-16: save it as UTF-8";
-    constexpr Kind kinds[] = {{"PK\x03\x04", "this is a zip archive: unpack it first"},
-                              {"ustar", "this is a tar archive: unpack it first", 257},
-                              {gzip_magic, "this is packed twice with gzip: unpack it once"},
-                              {"BZh", "this is packed with bzip2: unpack it first"},
-                              {"7zXZ", "this is packed with xz: unpack it first", 1},
-                              {"\x28\xb5\x2f\xfd", "this is packed with zstd: unpack it first"},
-                              {"H4sI", "this is base64: decode it first"},
-                              {"\xff\xfe", utf16},
-                              {"\xfe\xff", utf16},
-                              {"{\0"sv, utf16},
-                              {"\0{"sv, utf16}};
-    if (text.starts_with("{\"")) return {};
-    for (const auto& [magic, remedy, offset] : kinds) {
-        if (text.size() > offset && text.substr(offset).starts_with(magic)) return remedy;
-    }
-    return {};
-}
-
 /// Turns the bytes of a file into lines. It does not use `gzread`, which ends without an error if
 /// the header of a later gzip stream is damaged.
 class LineReader {
@@ -88,9 +62,6 @@ class LineReader {
     }
 
     void split(std::string_view text) {
-        if (const auto other = std::exchange(is_first_, false) ? other_kind_of_file(text) : "";
-            !other.empty())
-            fail(std::string(other));
         while (goes_on_ && !text.empty()) {
             const auto part = text.substr(0, text.find_first_of("\r\n"));
             if (line_.size() + part.size() > limit_)
@@ -117,7 +88,6 @@ class LineReader {
     std::size_t limit_;
     z_stream stream_{};
     std::string line_;
-    bool is_first_ = true;
     bool goes_on_ = true;
     std::expected<void, std::string> result_;
 };

@@ -78,13 +78,15 @@ class OtherFiles(unittest.TestCase):
         for data in (b"\xef\xbb\xbf" + self.text, self.text.replace(b"\n", b"\r\n \r\n"), self.text.strip(), gzip.compress(self.text)):
             self.assertEqual(self.replay(data), (0, (RECORDINGS / "member-down.txt").read_text()))
 
-    def test_other_kinds_of_files_are_named(self):
+    def test_other_kinds_of_files_are_refused_with_their_name(self):
         def archive(kind):
             return Path(shutil.make_archive(str(self.file), kind, RECORDINGS, "member-down.recording")).read_bytes()
 
-        self.assert_refused({"zip": archive("zip"), "tar": archive("gztar"), "xz": archive("xztar"),
-                             "cut off": gzip.compress(self.text)[:-500],
-                             "UTF-16": self.text.decode().encode("utf-16"), "twice": gzip.compress(gzip.compress(self.text))})
+        self.assert_refused({"cut off": gzip.compress(self.text)[:-500]})
+        for data in (archive("zip"), archive("gztar"), self.text.decode().encode("utf-16"), gzip.compress(gzip.compress(self.text))):
+            status, said = self.replay(data)
+            self.assertEqual(status, 1)
+            self.assertRegex(said, f"{self.file.name}.*not a line of a recording")
 
     def test_a_refusal_names_the_limit(self):
         def with_line(**keys):

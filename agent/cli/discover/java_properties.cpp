@@ -16,13 +16,6 @@ namespace {
 using boost::locale::conv::utf_to_utf;
 using JavaText = std::u16string_view;
 
-std::u16string decoded(std::string_view bytes) {
-    if (is_utf8(bytes)) return utf_to_utf<char16_t>(std::string(bytes));
-    std::u16string text;
-    for (const char byte : bytes) text += static_cast<unsigned char>(byte);
-    return text;
-}
-
 JavaText without_leading_blanks(JavaText text) {
     return text.substr(std::min(text.find_first_not_of(u" \t\f"), text.size()));
 }
@@ -86,9 +79,9 @@ bool add_property(JavaText line, std::map<std::string, std::string>& values) {
 }  // namespace
 
 JavaProperties parse_java_properties(std::string_view bytes) {
-    if (bytes.contains('\0')) return {.problems = {"this is neither UTF-8 nor ISO 8859-1"}};
+    if (bytes.contains('\0')) return {.problems = {"this is not UTF-8 text"}};
     JavaProperties read;
-    const auto whole = decoded(bytes);
+    const auto whole = utf_to_utf<char16_t>(as_utf8(std::string(bytes)));
     JavaText text = whole;
     for (int number = 1; !text.empty(); ++number) {
         std::u16string line(take_line(text));

@@ -14,7 +14,7 @@ struct JavaProperties {
     std::vector<std::string> problems;
 };
 
-/// Reads properties as java.util.Properties does. A text that is not UTF-8 is ISO 8859-1.
+/// Reads properties as java.util.Properties does, in UTF-8 like Druid's PropertiesModule.
 ///
 ///     ! a comment
 ///     druid.zk.paths.base : /caf\u00e9

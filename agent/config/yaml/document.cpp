@@ -289,13 +289,9 @@ class Builder : public YAML::EventHandler {
     std::size_t values_ = 0;
 };
 
-/// Finds control characters and UTF-16. yaml-cpp takes U+0004 as the end of the text, and guesses
-/// UTF-16 from zero bytes. In both cases it would read something else than a person sees.
+/// yaml-cpp takes U+0004 as the end of the text, and a zero byte as a sign of UTF-16. In both cases
+/// it would read something else than a person sees.
 std::optional<SyntaxError> find_control_character(std::string_view text) {
-    if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff") ||
-        (text.size() > 1 && (text[0] == '\0' || text[1] == '\0'))) {
-        return SyntaxError{{}, "it is UTF-16", "save it as UTF-8"};
-    }
     Place place;
     for (const char c : text) {
         const auto byte = static_cast<unsigned char>(c);

@@ -44,7 +44,7 @@ TEST_CASE("a secret is read without the characters that editors add") {
     CHECK(read_secret(two_lines.path()).error().message.ends_with("has more than one line"));
     const auto utf16 = read_secret(SecretFile(std::string("\xff\xfeh\0u\0", 6), 0600).path());
     REQUIRE(!utf16);
-    CHECK(utf16.error().message.contains("UTF-16"));
+    CHECK(utf16.error().message.ends_with("is not UTF-8 text"));
 }
 
 TEST_CASE("a secret with an invisible character is refused, and not repeated") {

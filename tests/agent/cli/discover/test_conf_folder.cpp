@@ -16,7 +16,7 @@ TEST_CASE("properties are read as Java reads them") {
         {"# a\\\nb=1 # no comment\n ! c=2", {{"b", "1 # no comment"}}},
         {"a=1,\\\r\n   #2,\\\n\nb=\\\\\nc=\\", {{"a", "1,#2,"}, {"b", "\\"}, {"c", ""}}},
         {R"(a\ \:\==:\t\q\u00E9\ud83d\ude00)", {{"a :=", ":\tq\u00e9\U0001f600"}}},
-        {"a=1\na=caf\xe9", {{"a", "caf\u00e9"}}},
+        {"a=1\n# caf\xe9\na=caf\xe9", {{"a", "caf\ufffd"}}},
         {"a=caf\u00e9,\\\n druid.example:2181", {{"a", "caf\u00e9,druid.example:2181"}}}};
     for (const auto& [text, values] : cases) {
         INFO(text);

@@ -162,7 +162,7 @@ TEST_CASE("characters that look like spaces have their own error") {
     CHECK(message(std::string_view("\xff\xfe"
                                    "a\0:\0",
                                    6))
-              .contains("UTF-16"));
+              .contains("a control character"));
 }
 
 TEST_CASE("a tag of another program is refused, because it means another text") {
