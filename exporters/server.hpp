@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "base/endpoint.hpp"
 #include "exporters/web/event_feed.hpp"
 #include "exporters/web/http/limits.hpp"
 #include "os/log.hpp"
