@@ -19,7 +19,7 @@ include(cmake/embed.cmake)
 option(DRUIDWATCH_TESTS "Build the tests and benchmarks" ON)
 
 # The layers of ARCHITECTURE.md, the lowest first: a module links only what stands below it.
-add_module(base agent/base WITHOUT_MODEL LINK fmt::fmt Boost::json Boost::url)
+add_module(base agent/base WITHOUT_MODEL LINK fmt::fmt Boost::json Boost::url ${CCTZ})
 add_module(config agent/config WITHOUT_MODEL NEEDS base LINK yaml-cpp Boost::url
                 RARE sections/*.cpp yaml/codecs.cpp yaml/reference.cpp http_client.cpp load.cpp)
 add_module(cluster agent/cluster NEEDS config LINK OpenSSL::Crypto)

@@ -5,6 +5,7 @@ find_package(ZLIB REQUIRED)
 find_package(Threads REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(fmt REQUIRED)
+find_library(CCTZ cctz REQUIRED)  # the standard library of Debian 12 has no std::chrono::parse
 find_package(SQLite3 REQUIRED)
 find_package(PkgConfig REQUIRED)
 option(DRUIDWATCH_JEMALLOC "Use jemalloc if it is installed" ON)

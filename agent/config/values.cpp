@@ -11,6 +11,7 @@
 #include <boost/url/url_view.hpp>
 #include <fmt/format.h>
 
+#include "base/parse_time.hpp"
 #include "base/text.hpp"
 #include "base/url.hpp"
 
@@ -54,69 +55,6 @@ std::optional<std::int64_t> take_quantity(std::string_view& text, std::span<cons
 Complaint no_duration(std::string_view text) {
     return {fmt::format("`{}` is not a duration", text),
             "write a number and a unit, such as 250ms, 2s, 5m, 1h or 90d"};
-}
-
-std::optional<int> digits(std::string_view text, std::size_t from, std::size_t count, int least,
-                          int most) {
-    if (from + count > text.size()) return {};
-    int number = 0;
-    const auto* begin = text.data() + from;
-    const auto [end, error] = std::from_chars(begin, begin + count, number);
-    if (error != std::errc{} || end != begin + count || number < least || number > most) return {};
-    return number;
-}
-
-/// Reads a zone: "Z", "UTC" as druidwatch prints it, "+hh:mm", or "+hhmm" as `date` prints it.
-/// Returns how far local time is ahead of UTC.
-std::optional<std::chrono::minutes> parse_zone(std::string_view text) {
-    if (text == "Z" || text == "z" || text == "UTC") return std::chrono::minutes{0};
-    const bool has_colon = text.size() == 6 && text[3] == ':';
-    if ((!has_colon && text.size() != 5) || (text[0] != '+' && text[0] != '-')) return {};
-    const auto hours = digits(text, 1, 2, 0, 23);
-    const auto minutes = digits(text, has_colon ? 4 : 3, 2, 0, 59);
-    if (!hours || !minutes) return {};
-    const std::chrono::minutes ahead{*hours * 60 + *minutes};
-    return text[0] == '-' ? -ahead : ahead;
-}
-
-/// Takes a fraction of a second off the front of `text`: ".5" is 500 ms. Ignores digits below a
-/// millisecond.
-std::optional<milliseconds> take_fraction(std::string_view& text) {
-    if (!text.starts_with('.')) return milliseconds{0};
-    text.remove_prefix(1);
-    const auto length = std::min(text.find_first_not_of("0123456789"), text.size());
-    if (length == 0) return {};
-    std::string three(text.substr(0, std::min<std::size_t>(length, 3)));
-    three.resize(3, '0');
-    text.remove_prefix(length);
-    return milliseconds{*digits(three, 0, 3, 0, 999)};
-}
-
-constexpr int first_year = 1970;
-constexpr int last_year = 2261;  // 64 bits of nanoseconds end in the next one
-
-std::optional<WallTime> wall_time(std::string_view text) {
-    if (text.size() < 17 || text[4] != '-' || text[7] != '-' || text[13] != ':') return {};
-    if (text[10] != 'T' && text[10] != 't' && text[10] != ' ') return {};
-    const auto year = digits(text, 0, 4, first_year, last_year);
-    const auto month = digits(text, 5, 2, 1, 12);
-    const auto day = digits(text, 8, 2, 1, 31);
-    const auto hour = digits(text, 11, 2, 0, 23);
-    const auto minute = digits(text, 14, 2, 0, 59);
-    const bool has_seconds = text[16] == ':';
-    const auto second = has_seconds ? digits(text, 17, 2, 0, 59) : 0;
-    if (!year || !month || !day || !hour || !minute || !second) return {};
-    const std::chrono::year_month_day date{std::chrono::year{*year},
-                                           std::chrono::month{static_cast<unsigned>(*month)},
-                                           std::chrono::day{static_cast<unsigned>(*day)}};
-    if (!date.ok()) return {};
-    text.remove_prefix(has_seconds ? 19 : 16);
-    const auto fraction = has_seconds ? take_fraction(text) : milliseconds{0};
-    if (text.starts_with(' ')) text.remove_prefix(1);  // as `date` and `git log` print it
-    const auto ahead = parse_zone(text);
-    if (!fraction || !ahead) return {};
-    return WallTime{std::chrono::sys_days{date}} + std::chrono::hours{*hour} +
-           std::chrono::minutes{*minute} + seconds{*second} + *fraction - *ahead;
 }
 
 // The paths that people copy together with a base URL, from a browser or a script. First those of
@@ -346,15 +284,19 @@ Parsed<std::string> parse_cluster_name(std::string_view text) {
 }
 
 Parsed<WallTime> parse_wall_time(std::string_view text) {
-    if (const auto at = wall_time(text)) return *at;
-    if (text.find('-') == 4 && digits(text, 0, 4, 0, 9999) &&
-        !digits(text, 0, 4, first_year, last_year))
+    using namespace std::chrono;
+    constexpr auto first_year = 1970;
+    constexpr auto last_year = 2261;  // 64 bits of nanoseconds end in the next one
+    const auto at = parse_time(text);
+    if (!at)
+        return std::unexpected(
+            Complaint{fmt::format("`{}` is not a time with a time zone", text),
+                      "write RFC 3339, such as 2026-11-24T22:00:00Z or 2026-11-24T23:00:00+01:00"});
+    if (*at < sys_days(year(first_year) / 1 / 1) || *at >= sys_days(year(last_year + 1) / 1 / 1))
         return std::unexpected(
             Complaint{fmt::format("the year of `{}` is out of range", text),
                       fmt::format("write a year from {} to {}", first_year, last_year)});
-    return std::unexpected(
-        Complaint{fmt::format("`{}` is not a time with a time zone", text),
-                  "write RFC 3339, such as 2026-11-24T22:00:00Z or 2026-11-24T23:00:00+01:00"});
+    return *at;
 }
 
 std::string print_wall_time(WallTime at) {

@@ -1,7 +1,7 @@
 # Fuzz targets, by the preset `fuzz`: one program per fuzz_<parser>.cpp. Only parsers are instrumented,
 # so that the build stays short; whatever else a new target needs is listed here.
 foreach(source
-        base/endpoint base/result base/time base/url
+        base/endpoint base/parse_time base/result base/time base/url
         cluster/metadata/connect_uri cluster/metadata/database_state cluster/metadata/gtid_set cluster/zookeeper/zookeeper_answers
         net/rows net/zookeeper/zookeeper_frames
         base/answer_text base/iso_duration base/json_fields base/masking
@@ -31,7 +31,7 @@ target_link_options(fuzz_parsers PUBLIC -Wl,--gc-sections)
 target_include_directories(fuzz_parsers PUBLIC ${PROJECT_SOURCE_DIR}/agent
                                                ${PROJECT_SOURCE_DIR}/tests)
 target_precompile_headers(fuzz_parsers PRIVATE ${PROJECT_SOURCE_DIR}/cmake/model.hpp)
-target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url OpenSSL::Crypto ZLIB::ZLIB yaml-cpp)
+target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url OpenSSL::Crypto ZLIB::ZLIB yaml-cpp ${CCTZ})
 
 # A recording has a configuration, so its parser is instrumented, too. It is not optimised, because its
 # many templates would take minutes.

@@ -8,9 +8,9 @@
 
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
+#include "base/parse_time.hpp"
 #include "base/text.hpp"
 #include "base/url.hpp"
-#include "config/values.hpp"
 
 namespace druidwatch::probes::druid {
 
@@ -22,20 +22,13 @@ std::string iso_8601(const Interval& interval) {
     return rfc3339(interval.begin) + '/' + rfc3339(interval.end);
 }
 
-/// Reads a time in the years of `all_time`. `parse_wall_time` knows no year before 1970, so it gets
-/// another year with the same days.
+/// Reads a time within `all_time`, which begins before 1970.
 std::optional<WallTime> read_time(std::string_view text) {
-    using std::chrono::sys_days;
-    const std::chrono::year year{to_integer<int>(text.substr(0, 4)).value_or(0)};
-    const sys_days first = year / 1 / 1;
-    if (first < floor<std::chrono::days>(all_time.begin) ||
-        first > floor<std::chrono::days>(all_time.end))
+    const auto time = parse_time(text);
+    if (!time || *time < floor<milliseconds>(all_time.begin) ||
+        *time > floor<milliseconds>(all_time.end))
         return {};
-    const std::chrono::year other{year.is_leap() ? 2000 : 2001};
-    const auto time =
-        config::parse_wall_time(fmt::format("{}{}", static_cast<int>(other), text.substr(4)));
-    if (!time) return {};
-    return *time + (first - sys_days{other / 1 / 1});
+    return *time;
 }
 
 std::optional<Interval> read_interval(std::string_view text) {
