@@ -34,11 +34,13 @@ tests:
             exp_annotations:
               summary: druidwatch is alive.
               description: watch1.example:19105 works. If this alert ends, the agent has stopped.
+              message: watch1.example:19105 works. If this alert ends, the agent has stopped.
               runbook_url: https://watch1.example/runbooks/agent/Watchdog
           - exp_labels: {severity: none, tier: agent, node: "watch2.example:19105"}
             exp_annotations:
               summary: druidwatch is alive.
               description: watch2.example:19105 works. If this alert ends, the agent has stopped.
+              message: watch2.example:19105 works. If this alert ends, the agent has stopped.
               runbook_url: https://watch1.example/runbooks/agent/Watchdog
       - {eval_time: 10m, alertname: DruidHaNoAgent}
       - {eval_time: 10m, alertname: DruidHaAgentDown}
@@ -73,6 +75,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent does not answer Prometheus.
               description: watch1:19105 can't be scraped.
+              message: watch1:19105 can't be scraped.
               runbook_url: https://watch2.example/runbooks/agent/AgentDown
       - {eval_time: 3m, alertname: DruidHaNoAgent}
       - {eval_time: 4m, alertname: DruidHaAgentDown}
@@ -102,11 +105,13 @@ tests:
             exp_annotations:
               summary: A druidwatch agent does not answer Prometheus.
               description: 10.0.0.1:19105 can't be scraped.
+              message: 10.0.0.1:19105 can't be scraped.
               runbook_url: https://watch2.example/runbooks/agent/AgentDown
           - exp_labels: {severity: warning, tier: agent, node: "10.0.0.4:19105"}
             exp_annotations:
               summary: A druidwatch agent does not answer Prometheus.
               description: 10.0.0.4:19105 can't be scraped.
+              message: 10.0.0.4:19105 can't be scraped.
               runbook_url: https://watch2.example/runbooks/agent/AgentDown
 
   - name: NoAgent fires when the last values of the last agent no longer count.
@@ -132,6 +137,7 @@ tests:
             exp_annotations:
               summary: ZooKeeper can't write.
               description: production has a ZooKeeper that can't write.
+              message: production has a ZooKeeper that can't write.
               runbook_url: https://watch1.example/runbooks/zookeeper/QuorumLost
       - eval_time: 4m30s
         alertname: DruidHaNoAgent
@@ -140,6 +146,7 @@ tests:
             exp_annotations:
               summary: No druidwatch agent answers Prometheus.
               description: "Prometheus can scrape no agent, so it knows nothing about Druid. On an agent's host, `systemctl status druidwatch` says why it stopped."
+              message: "Prometheus can scrape no agent, so it knows nothing about Druid. On an agent's host, `systemctl status druidwatch` says why it stopped."
               runbook_url: /targets
       - {eval_time: 4m30s, alertname: DruidHaQuorumLost}
       - {eval_time: 4m30s, alertname: DruidHaWatchdog}
@@ -150,6 +157,7 @@ tests:
             exp_annotations:
               summary: A Druid cluster is no longer watched.
               description: No agent watches production. It was watched within the last day.
+              message: No agent watches production. It was watched within the last day.
               runbook_url: /targets
       - {eval_time: 6m30s, alertname: DruidHaNoAgent}
       - eval_time: 6m30s
@@ -159,6 +167,7 @@ tests:
             exp_annotations:
               summary: druidwatch is alive.
               description: watch1:19105 works. If this alert ends, the agent has stopped.
+              message: watch1:19105 works. If this alert ends, the agent has stopped.
               runbook_url: https://watch1.example/runbooks/agent/Watchdog
 
   - name: NoAgent fires a minute after the start if no agent has ever been scraped.
@@ -173,6 +182,7 @@ tests:
             exp_annotations:
               summary: No druidwatch agent answers Prometheus.
               description: "Prometheus can scrape no agent, so it knows nothing about Druid. On an agent's host, `systemctl status druidwatch` says why it stopped."
+              message: "Prometheus can scrape no agent, so it knows nothing about Druid. On an agent's host, `systemctl status druidwatch` says why it stopped."
               runbook_url: /targets
 
   - name: If an agent hangs, AgentStalled fires, and ClusterUnwatched for its cluster.
@@ -195,6 +205,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent answers but has stopped watching.
               description: watch1:19105 has had no new results for more than a minute.
+              message: watch1:19105 has had no new results for more than a minute.
               runbook_url: https://watch1.example/runbooks/agent/AgentStalled
       - {eval_time: 4m30s, alertname: DruidHaClusterUnwatched}
       - eval_time: 5m30s
@@ -204,6 +215,7 @@ tests:
             exp_annotations:
               summary: A Druid cluster is no longer watched.
               description: No agent watches production. It was watched within the last day.
+              message: No agent watches production. It was watched within the last day.
               runbook_url: https://watch1.example/runbooks/agent/ClusterUnwatched
       - {eval_time: 7m, alertname: DruidHaAgentStalled}
       - {eval_time: 7m, alertname: DruidHaClusterUnwatched}
@@ -230,6 +242,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent can't send alerts to an Alertmanager or a webhook.
               description: watch1:19105 has alerts that an Alertmanager does not accept.
+              message: watch1:19105 has alerts that an Alertmanager does not accept.
               runbook_url: https://watch1.example/runbooks/agent/NotificationsFailing
       - {eval_time: 12m, alertname: DruidHaNotificationsFailing}
 
@@ -249,6 +262,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent lacks the resources to run its checks.
               description: watch1:19105 can't run all its checks, so it may miss an outage. Its page says why.
+              message: watch1:19105 can't run all its checks, so it may miss an outage. Its page says why.
               runbook_url: https://watch1.example/runbooks/agent/ResourcesExhausted
       - {eval_time: 9m, alertname: DruidHaResourcesExhausted}
 
@@ -276,6 +290,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent skips many of its checks.
               description: watch1:19105 skipped more than 5 % of its checks.
+              message: watch1:19105 skipped more than 5 % of its checks.
               runbook_url: https://watch1.example/runbooks/agent/RoundsMissed
       - {eval_time: 22m, alertname: DruidHaRoundsMissed}
 
@@ -299,6 +314,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent keeps no history.
               description: watch1:19105 can't write its history or its recording. It still watches.
+              message: watch1:19105 can't write its history or its recording. It still watches.
               runbook_url: https://watch1.example/runbooks/agent/HistoryStopped
       - {eval_time: 11m, alertname: DruidHaHistoryStopped}
       - eval_time: 18m
@@ -308,6 +324,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent keeps no history.
               description: watch1:19105 can't write its history or its recording. It still watches.
+              message: watch1:19105 can't write its history or its recording. It still watches.
               runbook_url: https://watch1.example/runbooks/agent/HistoryStopped
 
   - name: ConfigurationStale fires at once, and ends with the next reload that succeeds.
@@ -326,6 +343,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent could not load its new configuration.
               description: watch1:19105 still uses its old configuration. Its log says why.
+              message: watch1:19105 still uses its old configuration. Its log says why.
               runbook_url: https://watch1.example/runbooks/agent/ConfigurationStale
       - {eval_time: 2m30s, alertname: DruidHaConfigurationStale}
 
@@ -345,6 +363,7 @@ tests:
             exp_annotations:
               summary: A druidwatch agent does not answer its peer.
               description: watch2:19105 does not answer another agent.
+              message: watch2:19105 does not answer another agent.
               runbook_url: https://watch1.example/runbooks/agent/PeerSilent
       - {eval_time: 3m30s, alertname: DruidHaPeerSilent}
 
@@ -364,5 +383,6 @@ tests:
             exp_annotations:
               summary: A TLS certificate expires soon.
               description: watch1:19105 needs a certificate that ends soon. Its page names it.
+              message: watch1:19105 needs a certificate that ends soon. Its page names it.
               runbook_url: https://watch1.example/runbooks/cluster/CertificateExpiring
       - {eval_time: 2m30s, alertname: DruidHaCertificateExpiring}

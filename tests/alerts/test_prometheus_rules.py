@@ -10,7 +10,7 @@ import promtool
 
 # The annotations of a rule.
 SENTENCES = re.compile(r"summary: '(?P<summary>(?:[^']|'')*)'\n +description: '(?P<description>(?:[^']|'')*)'\n"
-                       r" +runbook_url: '\{\{[^']*\}\}/runbooks/(?P<runbook>[\w/]+)\{\{ else \}\}")
+                       r" +message: '(?P=description)'\n +runbook_url: '\{\{[^']*\}\}/runbooks/(?P<runbook>[\w/]+)\{\{ else \}\}")
 
 
 def annotations_of(rule):
@@ -18,8 +18,8 @@ def annotations_of(rule):
     words = SENTENCES.search(rule)
     text = words["description"].replace("{{ $labels.druid_cluster }}", every_row.CLUSTER)
     text = text.replace("{{ with $labels.datasource }}: {{ . }}{{ end }}", "")  # their series have no data source
-    return {"summary": words["summary"].replace("''", "'"),
-            "description": text.replace("{{ $labels.node }}", every_row.NODE).replace("''", "'"),
+    text = text.replace("{{ $labels.node }}", every_row.NODE).replace("''", "'")
+    return {"summary": words["summary"].replace("''", "'"), "description": text, "message": text,
             "runbook_url": f"{every_row.EXTERNAL_URL}/runbooks/{words['runbook']}"}
 
 
@@ -69,11 +69,13 @@ class PrometheusRules(unittest.TestCase):
                 self.assertTrue(content, said)
 
     def test_an_unwatched_cluster_is_critical_for_an_hour_and_then_a_warning_for_a_day(self):
+        text = "No agent watches renamed. It was watched within the last day."
+
         def alerts(*severities):
             return [{"exp_labels": {"severity": severity, "tier": "agent", "druid_cluster": "renamed"},
                      "exp_annotations": {"summary": "A Druid cluster is no longer watched.",
                                          "runbook_url": "/targets",  # on Prometheus, because no agent answers
-                                         "description": "No agent watches renamed. It was watched within the last day."}}
+                                         "description": text, "message": text}}
                     for severity in severities]
         series = 'druid_ha_invariant{druid_cluster="renamed",tier="cluster",invariant="Unreachable",state="holds"}'
         story = {"interval": "1m", "input_series": [{"series": series, "values": "1x5 _x1500"}],  # watched until 0:05

@@ -45,10 +45,12 @@ std::string link_to_runbook(std::string_view runbooks, std::string_view runbook)
 }
 
 std::map<std::string, std::string> annotations_of(const Alert& alert, const AgentLinks& links) {
+    const auto description =
+        alert.all_clear.empty() ? alert.description : alert.description + ' ' + alert.all_clear;
     std::map<std::string, std::string> annotations{
         {"summary", alert.summary},
-        {"description",
-         alert.all_clear.empty() ? alert.description : alert.description + ' ' + alert.all_clear},
+        {"description", description},
+        {"message", description},  // many templates read this name
         {"evidence", lines_of(alert.evidence)},
         {"nodes", fmt::format("{}", fmt::join(alert.nodes, ", "))},
         {"probable_cause", alert.probable_cause},

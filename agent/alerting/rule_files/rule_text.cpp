@@ -78,9 +78,10 @@ std::string text_of(const AlertingRule& rule, std::string_view runbooks,
     };
     text += fmt::format(
         "        annotations:\n"
-        "          summary: {}\n"
-        "          description: {}\n"
-        "          runbook_url: {}\n",
+        "          summary: {0}\n"
+        "          description: {1}\n"
+        "          message: {1}\n"
+        "          runbook_url: {2}\n",
         own_or(&config::NamedQuery::summary, rule.summary), yaml_quoted(rule.description),
         own_or(&config::NamedQuery::runbook_url,
                link_to_runbook(runbooks.empty() ? runbooks_of_an_agent : runbooks, rule.runbook)));

@@ -46,7 +46,7 @@ json::object alertmanager_message(const Notification& message, const AgentLinks&
             auto object = alert_object(alert, links, now);
             object["labels"] = json::value_from(alert.labels);
             if (message.is_brief) {
-                for (const auto* name : {"description", "evidence"})
+                for (const auto* name : {"description", "message", "evidence"})
                     object["annotations"].as_object().erase(name);
             }
             const auto fingerprint = std::hash<std::string>()(json::serialize(object["labels"]));
