@@ -42,18 +42,25 @@ std::map<std::string, Endpoint> servers_of(const cluster::ClusterView& view,
     return all;
 }
 
-/// What the probes of Druid's nodes are made from, apart from `global` and the node itself.
-auto origin_of_druid(const config::Cluster& cluster, const Secrets& secrets) {
-    const auto druid = cluster.druid.value_or(config::Druid());
+/// The settings whose change restarts all probes of Druid's nodes: the whole section `druid`, but
+/// not the lists. A node or a named query has a probe of its own, and only rules read the limits.
+auto settings_of_druid_probes(const config::Cluster& cluster, const Secrets& secrets) {
+    auto druid = cluster.druid.value_or(config::Druid());
+    const bool has_named_queries = !druid.queries.empty();
+    for (auto* urls : {&druid.coordinators, &druid.overlords, &druid.brokers, &druid.routers,
+                       &druid.historicals, &druid.load_balancers})
+        urls->clear();
+    druid.has_no_load_balancer = false;
+    druid.queries.clear();
+    druid.limits.clear();
     std::vector<std::string> its_secrets;
     for (const auto& file : secret_files(druid.client))
         its_secrets.push_back(secret(secrets, file));
-    return std::tuple(cluster.druid.has_value(), cluster.zookeeper.has_value(), druid.discovery,
-                      druid.client, druid.data_sources, druid.sample_queries, druid.queries.empty(),
-                      its_secrets);
+    return std::tuple(cluster.druid.has_value(), cluster.zookeeper.has_value(), std::move(druid),
+                      has_named_queries, its_secrets);
 }
 
-auto origin_of_pods(const config::Cluster& cluster) {
+auto settings_of_pod_probe(const config::Cluster& cluster) {
     return std::pair(cluster.kubernetes, probes::kubernetes::wanted_pods(cluster));
 }
 
@@ -82,12 +89,13 @@ void ClusterMonitor::use_settings(const config::Cluster& cluster, SettingsPtr ne
 
     if (found_through(was) != found_through(cluster)) remembered_ = {};
 
-    const bool are_all_old = before->config.global != settings.config.global;
-    if (are_all_old) stop_probes([](const TierProbe&) { return true; });
+    const bool has_global_changed = before->config.global != settings.config.global;
+    if (has_global_changed) stop_probes([](const TierProbe&) { return true; });
     stop_paused_probes();
-    if (are_all_old || origin_of_pods(was) != origin_of_pods(cluster)) kubernetes_.reset();
-    if (are_all_old ||
-        origin_of_druid(was, before->secrets) != origin_of_druid(cluster, settings.secrets)) {
+    if (has_global_changed || settings_of_pod_probe(was) != settings_of_pod_probe(cluster))
+        kubernetes_.reset();
+    if (has_global_changed || settings_of_druid_probes(was, before->secrets) !=
+                                  settings_of_druid_probes(cluster, settings.secrets)) {
         stop_probes(&TierProbe::asks_druid);
         const auto old = std::exchange(
             setup_.druid, druid_dependencies(cluster, known_, settings, shared_.gates));
