@@ -68,11 +68,11 @@ std::string describe_change(const PartsChange& before, const PartsChange& after)
     return fmt::format("{}", fmt::join(sentences, " "));
 }
 
-/// "The failures end: queries, as the agent proves 1 min 48 s later."
+/// "The failures end: queries. The agent was sure of that 1 min 48 s later."
 std::string describe_late_finding(std::size_t part, PartState state, Duration later) {
     if (part == ingestion_part && state == PartState::broken)
-        return fmt::format("Ingestion stops, as the agent proves {} later.", human(later));
-    return fmt::format("{}: {}, as the agent proves {} later.",
+        return fmt::format("Ingestion stops. The agent was sure of that {} later.", human(later));
+    return fmt::format("{}: {}. The agent was sure of that {} later.",
                        state == PartState::broken ? "The failures begin" : "The failures end",
                        history::part_names[part], human(later));
 }

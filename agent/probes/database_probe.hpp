@@ -55,8 +55,8 @@ class DatabaseProbe : public Probe {
     /// How often a primary is asked when each host of Druid last used a session.
     static constexpr milliseconds activity_interval = 20s;
 
-    /// `counted_login` names this login if the server counts unfinished handshakes. Such logins are
-    /// remembered together with those of other probes, and after the run.
+    /// Set `counted_login` to a name of this login for MySQL, which blocks a host after too many
+    /// aborted logins. They are remembered together with those of other probes, and after the run.
     DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kind kind,
                   std::string counted_login = {});
 

@@ -371,11 +371,15 @@ Verdicts requests_backlogged(const Ensemble& ensemble, Monotonic now) {
                            evidence_of(member));
         }
         if (!view.backlogged(*member.asked, now)) return holds();
-        auto said =
-            fmt::format("{} {} in {}", *state->outstanding_requests,
-                        state->outstanding_requests == 1 ? "request waits" : "requests wait", node);
+        const auto waiting = *state->outstanding_requests;
+        // Requests can be slow although none waits at the moment of the check.
+        auto said = waiting == 0
+                        ? fmt::format("{} is slow", node)
+                        : fmt::format("{} {} in {}", waiting,
+                                      waiting == 1 ? "request waits" : "requests wait", node);
         if (const auto latency = member.asked->trends.mean_latency)
-            said += fmt::format(", and an update took {:.0f} ms on average", *latency);
+            said += fmt::format("{} an update took {:.0f} ms on average",
+                                waiting == 0 ? ":" : ", and", *latency);
         const auto at = member.asked->state.newest()->answered.wall;
         return violated(said + ".", {{node, fmt::format("{}: {}", state->told_by, said), at}});
     });

@@ -8,9 +8,10 @@
 
 namespace druidwatch::probes {
 
-/// Remembers the Coordinators at which a command has ended while its count had no answer. Nagios
-/// runs `check` every minute, and each run would leave one more thread of Druid busy. So the next
-/// count waits for as long as counts have had no answer there: at least a minute, at most an hour.
+/// Remembers the Coordinators at which a command has exited while its `loadstatus` request was
+/// still running. Nagios runs `check` every minute, and each run would leave one more thread of
+/// Druid busy. So the next request waits for as long as these requests have had no answer there: at
+/// least a minute, at most an hour.
 /// The same holds for the request that makes a leader read the metadata store.
 class OpenCounts {
   public:

@@ -39,7 +39,7 @@ int integer_of(const json::object& object, std::string_view key) {
 /// wal_receiver_timeout. One that is stuck still has the status "streaming".
 bool is_frozen(const json::object& row) {
     constexpr double grace = 5;
-    const auto max_wait = number_of(row, "patience").value_or(0);
+    const auto max_wait = number_of(row, "wal_receiver_timeout").value_or(0);
     return max_wait > 0 && number_of(row, "age").value_or(0) > max_wait + grace;
 }
 
@@ -47,7 +47,7 @@ bool is_frozen(const json::object& row) {
 /// anything. A busy primary needs more than a second to refuse a receiver.
 bool is_new(const json::object& row) {
     constexpr double refused_within = 3;  // seconds
-    return number_of(row, "lives").value_or(refused_within) < refused_within;
+    return number_of(row, "receiver_age").value_or(refused_within) < refused_within;
 }
 
 cluster::Channel channel_of(const json::object& row) {

@@ -50,9 +50,9 @@ SELECT {}, {},
                    'status', status,
                    'timeline', received_tli,
                    'age', extract(epoch FROM clock_timestamp() - last_msg_receipt_time),
-                   'lives', (SELECT extract(epoch FROM clock_timestamp() - backend_start)
+                   'receiver_age', (SELECT extract(epoch FROM clock_timestamp() - backend_start)
                                FROM pg_stat_get_activity(receiver.pid)),
-                   'patience', extract(epoch FROM current_setting('wal_receiver_timeout')::interval),
+                   'wal_receiver_timeout', extract(epoch FROM current_setting('wal_receiver_timeout')::interval),
                    'host', to_json(receiver) -> 'sender_host',
                    'port', to_json(receiver) -> 'sender_port',
                    'slot', slot_name,

@@ -41,7 +41,7 @@ std::string what_fails(const FailedCheck& failed) {
     if (failed.failure.lack == Lack::read_state)
         return "the state of leaders, segments and workers";
     if (failed.failure.lack == Lack::read_config) return "Druid's settings";
-    if (failed.failure.http_status == 401) return "all that needs a login to Druid";
+    if (failed.failure.http_status == 401) return "all checks that need a Druid login";
     if (failed.failure.http_status == 404) return "whether the Routers reach the leaders";
     return "some checks of " + nodes_of_tier(failed.asked.check.tier);
 }

@@ -33,13 +33,13 @@ export function followIncident(cluster) {
 }
 
 function lossOf({impact}, {parts}, worst) {
-  if (worst?.recovering_since) return "Requests work again. The incident ends if that lasts.";
+  if (worst?.recovering_since) return "Requests work again. The incident stays open for a while, in case the fault returns.";
   const lost = impact.filter((each) => parts[each.part] === "broken").map((each) => each.text);
   if (lost.length) return [...new Set(lost)].join(" ");
   if (impact.length === 0) return "It is not known what users lose.";
   if (worst?.severity === "critical") return "It is not known yet what users lose.";
   return impact.every((each) => parts[each.part] === "proved")
-    ? "An outage is over. Its incident ends if that lasts." : "It is not known yet whether the outage is over.";
+    ? "The outage is over. The incident stays open for a while, in case the fault returns." : "It is not known yet whether the outage is over.";
 }
 
 /** The red nodes of the picture. On a phone, the picture begins below the first screen. */
