@@ -12,7 +12,7 @@ bool watches_historicals(const cluster::DruidView& druid);
 bool has_ended_normally(const cluster::ClusterView& view, const cluster::Historical& node);
 
 /// The servers with segments that have been down for `at_least`, and that the Coordinator still
-/// lists. Its counts include their copies, but queries for these fail.
+/// lists. Its counts include their replicas, but queries for these fail.
 std::set<std::string> failing_servers(const Facts& facts, milliseconds at_least = {});
 
 /// The failing servers, and the listed ones that are silent, not ready or not announced. Nothing

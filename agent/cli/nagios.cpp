@@ -160,7 +160,7 @@ std::string text_of_gaps(const watch::Snapshot& snapshot) {
 }
 
 /// The headroom of each tier as performance data. Nagios warns below 1 and is critical below 0. One
-/// copy of the segments is the operator's choice, so it is no warning.
+/// replica of the segments is the operator's choice, so it is no warning.
 std::string perfdata(const watch::Snapshot& snapshot) {
     std::vector<std::string> values;
     for (const auto& cluster : snapshot.clusters) {

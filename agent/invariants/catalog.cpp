@@ -1095,7 +1095,7 @@ std::vector<Invariant> of_historical() {
         {.id = under_replicated,
          .severity = warning,
          .hold = 15min,
-         .shortest_hold = data::unloaded_copies_hold,
+         .shortest_hold = data::unloaded_replicas_hold,
          .waits_for_new_leader = first_count_within,
          .follows_stop_of = Tier::historical,
          .because_of = {segments_lost, {Tier::historical, "NodeDown"}, stuck_queue},

@@ -21,7 +21,7 @@ struct Headroom {
 std::vector<Headroom> headroom(const Facts& facts);
 
 /// The lowest number of all tiers; nullopt while one of them is not known. Historicals count only
-/// after a loss, because one copy of the data is the operator's choice.
+/// after a loss, because one replica of the data is the operator's choice.
 std::optional<int> lowest(const std::vector<Headroom>& tiers);
 
 }  // namespace druidwatch::invariants

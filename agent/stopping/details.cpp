@@ -168,12 +168,12 @@ void Segments::index(const std::vector<SegmentServer>& servers, const Drops& dro
     for (std::uint32_t i = 0; i < servers.size(); ++i) {
         if (!servers[i].copies) continue;
         const auto dropped = drops.find(servers[i].name);
-        for (const auto& copy : *servers[i].copies) {
-            if (dropped == drops.end() || !dropped->second.contains(copy.id))
-                lasting.push_back({copy.id, copy.source, i});
+        for (const auto& replica : *servers[i].copies) {
+            if (dropped == drops.end() || !dropped->second.contains(replica.id))
+                lasting.push_back({replica.id, replica.source, i});
         }
     }
-    std::ranges::sort(lasting, {}, &Copy::id);
+    std::ranges::sort(lasting, {}, &SegmentReplica::id);
 }
 
 bool SegmentListParser::take(std::string_view bytes) {
@@ -192,7 +192,7 @@ bool SegmentListParser::take(std::string_view bytes) {
         add(id.get_string());
         item_.clear();
     }
-    return brackets_.size() <= 2 && item_.size() < longest_id && copies_.size() < most_ids;
+    return brackets_.size() <= 2 && item_.size() < longest_id && replicas_.size() < most_ids;
 }
 
 void SegmentListParser::add(std::string_view id) {
@@ -203,14 +203,15 @@ void SegmentListParser::add(std::string_view id) {
             indexes_.emplace(source, std::ranges::find(sources_, source) - sources_.begin()).first;
         if (known->second == sources_.size()) sources_.emplace_back(source);
     }
-    copies_.push_back({hash_of(id), known->second, 0});
+    replicas_.push_back({hash_of(id), known->second, 0});
 }
 
-std::optional<std::vector<Copy>> SegmentListParser::finish(std::vector<std::string>& sources) && {
+std::optional<std::vector<SegmentReplica>> SegmentListParser::finish(
+    std::vector<std::string>& sources) && {
     if (brackets_ != "[]") return {};
     sources = std::move(sources_);
-    copies_.shrink_to_fit();
-    return std::move(copies_);
+    replicas_.shrink_to_fit();
+    return std::move(replicas_);
 }
 
 }  // namespace druidwatch::stopping

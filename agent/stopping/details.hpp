@@ -48,8 +48,8 @@ std::vector<cluster::ListedTask> shuffling_jobs(const cluster::TaskList& list);
 std::vector<std::string> hidden_jobs(const std::vector<Worker>& workers,
                                      const cluster::TaskList& list);
 
-/// One copy of a segment. A million ids would need 100 MB as texts.
-struct Copy {
+/// One replica of a segment. A million ids would need 100 MB as texts.
+struct SegmentReplica {
     std::size_t id;        ///< a hash
     std::uint32_t source;  ///< index in `Segments::sources`
     std::uint32_t server;  ///< index in `Details::servers`
@@ -61,8 +61,9 @@ struct SegmentServer {
     std::string tier{};
     std::int64_t bytes = 0;
     std::int64_t max_bytes = 0;
-    std::optional<bool> is_ready{};           ///< nullopt: it is silent
-    CopyOnWrite<std::vector<Copy>> copies{};  ///< empty: they have changed while they were read
+    std::optional<bool> is_ready{};  ///< nullopt: it is silent
+    CopyOnWrite<std::vector<SegmentReplica>>
+        replicas{};  ///< empty: they have changed while they were read
     int priority = 0;
 };
 
@@ -77,14 +78,15 @@ using Drops = std::map<std::string, std::set<std::size_t>>;
 /// Reads `loadqueue`: {"h1:8083":{"segmentsToLoad":[],"segmentsToDrop":["a_2024-01-01T..."]}}
 Result<Drops> parse_drops(int status, std::string_view body);
 
-/// What is needed, beside the servers, to count the copies of each segment.
+/// What is needed, beside the servers, to count the replicas of each segment.
 struct Segments {
     std::vector<std::string> sources{};
-    std::vector<Copy> lasting{};  ///< all copies that nobody is told to drop, ordered by id
+    std::vector<SegmentReplica>
+        lasting{};  ///< all replicas that nobody is told to drop, ordered by id
     std::map<std::string, cluster::ServersSeen> of_brokers{};
     cluster::Rules rules{};
     cluster::DynamicConfig config{};
-    cluster::MissingCopies missing{};
+    cluster::MissingReplicaCounts missing{};
 
     /// Fills `lasting`.
     void index(const std::vector<SegmentServer>& servers, const Drops& drops);
@@ -101,14 +103,14 @@ class SegmentListParser {
     /// Returns false if the text is no list of ids.
     bool take(std::string_view bytes);
     /// nullopt unless the list was whole. Adds the new data sources to `sources`.
-    std::optional<std::vector<Copy>> finish(std::vector<std::string>& sources) &&;
+    std::optional<std::vector<SegmentReplica>> finish(std::vector<std::string>& sources) &&;
 
   private:
     void add(std::string_view id);
 
     std::vector<std::string> sources_;
     std::map<std::string, std::uint32_t, std::less<>> indexes_;
-    std::vector<Copy> copies_;
+    std::vector<SegmentReplica> replicas_;
     std::string item_;  ///< with its first quote; empty between two ids
     bool is_escaped_ = false;
     std::string brackets_;

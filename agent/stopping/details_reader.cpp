@@ -284,8 +284,8 @@ net::Task<void> DetailsReader::read_segments(ListBudget& budget) {
                              checks::dynamic_config.parse, segments.config, error))
         co_return;
     if (const Spending spending(budget, loop_);
-        !co_await ask_leader(Role::coordinator, checks::missing_copies.request,
-                             checks::missing_copies.parse, segments.missing, error))
+        !co_await ask_leader(Role::coordinator, checks::missing_replicas.request,
+                             checks::missing_replicas.parse, segments.missing, error))
         co_return;
     const auto is_unread = [](const SegmentServer& server) { return !server.copies; };
     for (int round = 0; round < tries && std::ranges::any_of(details_.servers, is_unread);
@@ -305,7 +305,7 @@ net::Task<void> DetailsReader::read_segments(ListBudget& budget) {
         if (ready || ready.error().reason == Reason::refused)
             server.is_ready = ready.value_or(false);
     }
-    // Sorting a million copies would delay the polls.
+    // Sorting a million replicas would delay the polls.
     auto index = [segments = std::move(segments), servers = details_.servers,
                   drops = std::move(drops)]() mutable {
         segments.index(servers, drops);
@@ -340,8 +340,8 @@ net::Task<bool> DetailsReader::read_list(SegmentServer& server, Segments& segmen
         error = describe(went.error());
     } else if (!went->response) {
         error = to_string(went->response.error());
-    } else if (auto copies = std::move(*parser).finish(segments.sources)) {
-        server.copies = CopyOnWrite(*std::move(copies));
+    } else if (auto replicas = std::move(*parser).finish(segments.sources)) {
+        server.copies = CopyOnWrite(*std::move(replicas));
     } else if (went->response->status != 404) {  // else it has just left
         error = fmt::format("HTTP {} without the list of {}", went->response->status, server.name);
     }

@@ -9,8 +9,8 @@ namespace druidwatch::stopping {
 /// Keeps the lists of segments within the budget that the agent has for its counts: 0.7 % of the
 /// Coordinator's time.
 ///
-/// For example, the lists of a million copies take 5 s, so the next reading is due after 750 s. But
-/// a person may ask several times in a row. So the lists may be read up to an hour ahead of the
+/// For example, the lists of a million replicas take 5 s, so the next reading is due after 750 s.
+/// But a person may ask several times in a row. So the lists may be read up to an hour ahead of the
 /// budget.
 class ListBudget {
   public:

@@ -48,10 +48,10 @@ Standing standing_of(const Stop& stop, const SegmentServer& server,
                                                                                 : Standing::not_yet;
 }
 
-/// The copies that a segment of this data source should have. If its rules differ, the lowest
-/// number counts only while no copy is missing.
-int copies_wanted(const Stop& stop, const std::string& source,
-                  const cluster::UsableCopies& usable) {
+/// The replicas that a segment of this data source should have. If its rules differ, the lowest
+/// number counts only while no replica is missing.
+int replicas_wanted(const Stop& stop, const std::string& source,
+                    const cluster::UsableReplicas& usable) {
     const auto& segments = *stop.details.segments;
     const auto is_usable = [&](const std::string& tier) {
         const auto server = std::ranges::find(stop.details.servers, tier, &SegmentServer::tier);
@@ -61,62 +61,72 @@ int copies_wanted(const Stop& stop, const std::string& source,
     };
     std::set<int> numbers;
     for (const auto& rule : rules_of(stop, source)) {
-        int copies = rule.action == cluster::Rule::Action::broadcast ? 2 : 0;
-        for (const auto& [tier, in_tier] : rule.copies) copies += is_usable(tier) ? in_tier : 0;
-        if (copies > 0) numbers.insert(copies);
+        int replicas = rule.action == cluster::Rule::Action::broadcast ? 2 : 0;
+        for (const auto& [tier, in_tier] : rule.copies) replicas += is_usable(tier) ? in_tier : 0;
+        if (replicas > 0) numbers.insert(replicas);
     }
-    const bool lacks_copies = std::ranges::any_of(
+    const bool lacks_replicas = std::ranges::any_of(
         segments.missing.copies | std::views::values,
         [&](const auto& missing) { return missing.contains(source) && missing.at(source) > 0; });
     if (numbers.empty()) return 1;
     const bool is_unknown = std::ranges::count(segments.missing.unreadable, source) > 0;
-    return lacks_copies || is_unknown ? *numbers.rbegin() : *numbers.begin();
+    return lacks_replicas || is_unknown ? *numbers.rbegin() : *numbers.begin();
 }
 
-/// What becomes of a segment that has a copy on a server that stops.
-enum class Fate { stays, last_copy_stays, single_copy, all_copies_stop, copy_missing, copy_silent };
+/// What becomes of a segment that has a replica on a server that stops.
+enum class Fate {
+    stays,
+    last_replica_stays,
+    single_copy,
+    all_replicas_stop,
+    replica_missing,
+    replica_silent
+};
 using Counts = std::map<std::string, int>;  ///< segments by data source
 
-Fate fate_of(std::ranges::range auto copies, const std::vector<Standing>& servers, int wanted) {
+Fate fate_of(std::ranges::range auto replicas, const std::vector<Standing>& servers, int wanted) {
     const auto count = [&](Standing standing) {
-        return std::ranges::count(copies, standing,
-                                  [&](const Copy& copy) { return servers[copy.server]; });
+        return std::ranges::count(replicas, standing, [&](const SegmentReplica& replica) {
+            return servers[replica.server];
+        });
     };
     if (const auto left = count(Standing::serves); left > 0)
-        return left == 1 ? Fate::last_copy_stays : Fate::stays;
-    if (count(Standing::silent) > 0) return Fate::copy_silent;
-    if (count(Standing::not_yet) > 0 || count(Standing::stops) < wanted) return Fate::copy_missing;
-    return wanted == 1 ? Fate::single_copy : Fate::all_copies_stop;
+        return left == 1 ? Fate::last_replica_stays : Fate::stays;
+    if (count(Standing::silent) > 0) return Fate::replica_silent;
+    if (count(Standing::not_yet) > 0 || count(Standing::stops) < wanted)
+        return Fate::replica_missing;
+    return wanted == 1 ? Fate::single_copy : Fate::all_replicas_stop;
 }
 
-/// What becomes of the segments for the Brokers that use these copies.
+/// What becomes of the segments for the Brokers that use these replicas.
 std::map<Fate, Counts> fates_of(const Stop& stop, const std::vector<Standing>& servers,
-                                const cluster::UsableCopies& usable) {
+                                const cluster::UsableReplicas& usable) {
     const auto& details = stop.details;
     const auto& segments = *details.segments;
     std::vector<int> wanted;
     wanted.reserve(segments.sources.size());
     for (const auto& source : segments.sources)
-        wanted.push_back(copies_wanted(stop, source, usable));
-    const auto is_usable = [&](const Copy& copy) {
-        const auto& server = details.servers[copy.server];
-        return usable.allows(segments.sources[copy.source], server.tier, server.priority);
+        wanted.push_back(replicas_wanted(stop, source, usable));
+    const auto is_usable = [&](const SegmentReplica& replica) {
+        const auto& server = details.servers[replica.server];
+        return usable.allows(segments.sources[replica.source], server.tier, server.priority);
     };
     std::map<Fate, Counts> fates;
     for (std::size_t i = 0; i < servers.size(); ++i) {
         if (servers[i] != Standing::stops) continue;
-        for (const auto& copy : *details.servers[i].copies) {
-            if (!usable.allows(segments.sources[copy.source], details.servers[i].tier,
+        for (const auto& replica : *details.servers[i].copies) {
+            if (!usable.allows(segments.sources[replica.source], details.servers[i].tier,
                                details.servers[i].priority))
                 continue;
-            auto copies = std::ranges::equal_range(segments.lasting, copy.id, {}, &Copy::id) |
-                          std::views::filter(is_usable);
-            const bool is_counted = std::ranges::any_of(copies, [&](const Copy& one) {
+            auto replicas =
+                std::ranges::equal_range(segments.lasting, replica.id, {}, &SegmentReplica::id) |
+                std::views::filter(is_usable);
+            const bool is_counted = std::ranges::any_of(replicas, [&](const SegmentReplica& one) {
                 return one.server < i && servers[one.server] == Standing::stops;
             });
             if (!is_counted)
-                ++fates[fate_of(copies, servers, wanted[copy.source])]
-                       [segments.sources[copy.source]];
+                ++fates[fate_of(replicas, servers, wanted[replica.source])]
+                       [segments.sources[replica.source]];
         }
     }
     return fates;
@@ -144,7 +154,7 @@ bool are_own_segments_known(const Stop& stop, const std::vector<Standing>& serve
     });
 }
 
-/// The Historicals that stay, but whose copies don't count now.
+/// The Historicals that stay, but whose replicas don't count now.
 std::vector<std::string> absent_servers(const Stop& stop, const std::vector<Standing>& servers) {
     std::vector<std::string> absent;
     for (std::size_t i = 0; i < servers.size(); ++i) {
@@ -157,9 +167,9 @@ std::vector<std::string> absent_servers(const Stop& stop, const std::vector<Stan
     return absent;
 }
 
-/// `broker` is empty for the Brokers that use all copies.
+/// `broker` is empty for the Brokers that use all replicas.
 void judge_fates(Stop& stop, const std::vector<Standing>& servers,
-                 const cluster::UsableCopies& usable, const std::string& broker) {
+                 const cluster::UsableReplicas& usable, const std::string& broker) {
     const auto for_whom = broker.empty() ? "" : " in the tiers that Broker " + broker + " uses";
     const auto absent = absent_servers(stop, servers);
     const auto remedy =
@@ -172,7 +182,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
         switch (fate) {
             case Fate::stays:
                 break;
-            case Fate::last_copy_stays:
+            case Fate::last_replica_stays:
                 stop.note(fmt::format("Then one replica is left of {}{}.", describe_counts(counts),
                                       for_whom));
                 break;
@@ -184,7 +194,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
                     stop.object(
                         {Outcome::not_now, "Another Historical is away, too.", less_data, remedy});
                 break;
-            case Fate::all_copies_stop:
+            case Fate::all_replicas_stop:
                 stop.object({Outcome::no,
                              lost + ": all replicas are on these nodes.",
                              less_data,
@@ -192,7 +202,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
                              {},
                              true});
                 break;
-            case Fate::copy_missing:
+            case Fate::replica_missing:
                 if (absent.empty() && std::ranges::count(servers, Standing::serves) == 0) {
                     stop.lose_tier(lost + ": no Historical would be left.", less_data,
                                    servers.size(), false);
@@ -201,7 +211,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
                                  less_data, remedy});
                 }
                 break;
-            case Fate::copy_silent:
+            case Fate::replica_silent:
                 stop.object({Outcome::unknown,
                              fmt::format("The other replicas of {} are on Historicals that do not "
                                          "answer the agent.",
@@ -213,7 +223,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
     }
 }
 
-/// Whether the rest of each tier could take the copies. The Coordinator may still fail to place
+/// Whether the rest of each tier could take the replicas. The Coordinator may still fail to place
 /// them.
 void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
     struct Room {
@@ -236,8 +246,8 @@ void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
     }
     for (const auto& source : segments.sources) {
         for (const auto& rule : rules_of(stop, source)) {
-            for (const auto& [tier, copies] : rule.copies)
-                tiers[tier].wanted = std::max(tiers[tier].wanted, copies);
+            for (const auto& [tier, replicas] : rule.copies)
+                tiers[tier].wanted = std::max(tiers[tier].wanted, replicas);
         }
     }
     for (const auto& [tier, room] : tiers) {
@@ -279,7 +289,7 @@ void judge_historicals(Stop& stop) {
             {Outcome::unknown, fmt::format("druidwatch does not understand the rules of {}.",
                                            enumerate_some(names))});
     const auto brokers = analysis::limited_brokers(stop.before.druid());
-    if (auto why = analysis::why_copies_are_unclear(*stop.before.druid().data, brokers);
+    if (auto why = analysis::why_replicas_are_unclear(*stop.before.druid().data, brokers);
         !why.empty())
         return stop.object({Outcome::unknown, std::move(why)});
     const auto& known = stop.situation.historicals(stop.details).servers;

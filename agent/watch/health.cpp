@@ -228,7 +228,8 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
     for (const auto& [tier, nodes] : input.headroom) {
         if (!part.has(tier)) continue;
         if (nodes.value_or(0) < 0) return PartState::broken;
-        // A new Coordinator proves at once that the data is there, but counts copies minutes later.
+        // A new Coordinator proves at once that the data is there, but counts replicas minutes
+        // later.
         is_proved = is_proved && (nodes.has_value() || tier == Tier::historical);
     }
     if (part.has(Tier::metadata) && is_leaders_access_in_doubt(input)) return PartState::unknown;

@@ -8,7 +8,7 @@ foreach(source
         cluster/data/data_answers cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
         cluster/druid/master_answers cluster/druid/permission cluster/druid/properties cluster/druid/router
         cluster/druid/data_queries cluster/druid/shown_properties cluster/druid/store_read cluster/samples/sample_answers
-        cluster/data/usable_copies cluster/ingestion/stream cluster/ingestion/supervisor_answers
+        cluster/data/usable_replicas cluster/ingestion/stream cluster/ingestion/supervisor_answers
         cluster/ingestion/kept_rows cluster/ingestion/row_stats cluster/ingestion/stream_lag
         cluster/ingestion/publishing cluster/ingestion/task_answers cluster/ingestion/task_list cluster/named_queries/query_round
         cluster/ingestion/task_report

@@ -15,7 +15,7 @@ void examine(std::string_view bytes) {
     };
     read_by(parse_loaded_shares);
     read_by(parse_unavailable_segments);
-    read_by(parse_missing_copies);
+    read_by(parse_missing_replicas);
     read_by(parse_rules);
     read_by(parse_dynamic_config);
 

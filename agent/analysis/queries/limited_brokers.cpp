@@ -19,27 +19,28 @@ std::optional<int> priority_of(const std::string& tier, const DataState& data) {
     return *found->second.begin();
 }
 
-/// Whether each segment in this tier is the last copy for some Broker. Then a Historical that left
-/// with any bytes has taken such a copy.
-bool has_only_last_copies(const std::string& tier, const DataState& data,
-                          const std::vector<LimitedBroker>& brokers) {
+/// Whether each segment in this tier is the last replica for some Broker. Then a Historical that
+/// left with any bytes has taken such a replica.
+bool has_only_last_replicas(const std::string& tier, const DataState& data,
+                            const std::vector<LimitedBroker>& brokers) {
     const auto sizes = data.tier_sizes();
     for (const auto& [name, source] : data.sources) {
         const auto parts = usable_rules(name, data, brokers);
         for (const auto& rule : source.rules) {
-            const auto is_its_last_copy = [&](const UsableRule& part) {
-                return part.rule.copies.contains(tier) && has_no_copy_left(part.rule, sizes) &&
+            const auto is_its_last_replica = [&](const UsableRule& part) {
+                return part.rule.copies.contains(tier) && has_no_replica_left(part.rule, sizes) &&
                        std::ranges::includes(rule.copies, part.rule.copies);
             };
-            if (rule.copies.contains(tier) && std::ranges::none_of(parts, is_its_last_copy))
+            if (rule.copies.contains(tier) && std::ranges::none_of(parts, is_its_last_replica))
                 return false;
         }
     }
     return true;
 }
 
-/// The copies of this rule that were missing in the last run; nullopt if no run has counted them.
-std::optional<std::int64_t> missing_copies_of(const cluster::Rule& rule, const DataSource& source) {
+/// The replicas of this rule that were missing in the last run; nullopt if no run has counted them.
+std::optional<std::int64_t> missing_replicas_of(const cluster::Rule& rule,
+                                                const DataSource& source) {
     if (!source.missing_by_tier) return {};
     std::int64_t missing = 0;
     for (const auto& [tier, count] : *source.missing_by_tier) {
@@ -91,11 +92,11 @@ std::vector<UnusableData> gaps_of_limited_brokers(const ClusterView& view, Monot
         const auto since = source.replicated_at.value_or(Monotonic{});
         const auto sizes = data.tier_sizes(since);
         for (const auto& [rule, broker] : usable_rules(name, data, brokers)) {
-            const auto missing = missing_copies_of(rule, source);
+            const auto missing = missing_replicas_of(rule, source);
             if (broker.empty() || missing == 0) continue;
-            const auto left = copies_left(rule, sizes);
-            // An agent without a past sees only that copies are missing.
-            if (left == 1 && !source.replicated_at && source.missing_copies > 0 && missing > 0)
+            const auto left = replicas_left(rule, sizes);
+            // An agent without a past sees only that replicas are missing.
+            if (left == 1 && !source.replicated_at && source.missing_replicas > 0 && missing > 0)
                 gaps.push_back({name, broker});
             if (left > 0) continue;
             auto absent = data.absent_since(since);
@@ -103,19 +104,20 @@ std::vector<UnusableData> gaps_of_limited_brokers(const ClusterView& view, Monot
                 return !rule.copies.contains(data.servers.at(server).tier);
             });
             const auto gone = really_gone(absent, view, now);
-            const bool took_last_copy = std::ranges::any_of(gone, [&](const std::string& server) {
-                return has_only_last_copies(data.servers.at(server).tier, data, brokers);
-            });
+            const bool took_last_replica =
+                std::ranges::any_of(gone, [&](const std::string& server) {
+                    return has_only_last_replicas(data.servers.at(server).tier, data, brokers);
+                });
             const bool is_proved =
-                gone.size() == absent.size() && (missing.has_value() || took_last_copy);
+                gone.size() == absent.size() && (missing.has_value() || took_last_replica);
             gaps.push_back({name, broker, gone, is_proved});
         }
     }
     return gaps;
 }
 
-std::string why_copies_are_unclear(const DataState& data,
-                                   const std::vector<LimitedBroker>& brokers) {
+std::string why_replicas_are_unclear(const DataState& data,
+                                     const std::vector<LimitedBroker>& brokers) {
     for (const auto& [broker, usable] : brokers) {
         if (!usable.unreadable_setting.empty())
             return fmt::format(

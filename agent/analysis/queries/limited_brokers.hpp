@@ -4,14 +4,14 @@
 
 namespace druidwatch::analysis {
 
-/// A Broker that leaves out some copies. Of Brokers with the same settings, only the first.
+/// A Broker that leaves out some replicas. Of Brokers with the same settings, only the first.
 struct LimitedBroker {
     const std::string& node;
-    const cluster::UsableCopies& usable;
+    const cluster::UsableReplicas& usable;
 };
 std::vector<LimitedBroker> limited_brokers(const cluster::DruidView& druid);
 
-/// A load rule with only the copies that a Broker can use. With `{"hot":1,"cold":1}` and
+/// A load rule with only the replicas that a Broker can use. With `{"hot":1,"cold":1}` and
 /// `watchedTiers=["hot"]`, that is `{"hot":1}`.
 struct UsableRule {
     cluster::Rule rule;
@@ -19,12 +19,12 @@ struct UsableRule {
 };
 
 /// The rules of a data source, and then their parts that limited Brokers use. A rule of which a
-/// Broker uses no copy has no such part: that Broker leaves out these segments on purpose.
+/// Broker uses no replica has no such part: that Broker leaves out these segments on purpose.
 std::vector<UsableRule> usable_rules(const std::string& data_source, const cluster::DataState& data,
                                      const std::vector<LimitedBroker>& brokers);
 
-/// Segments of a data source that may have no copy for one Broker, although other tiers have
-/// copies. Neither the share nor the number of unavailable segments shows that.
+/// Segments of a data source that may have no replica for one Broker, although other tiers have
+/// replicas. Neither the share nor the number of unavailable segments shows that.
 struct UnusableData {
     std::string source;
     std::string broker;
@@ -33,8 +33,8 @@ struct UnusableData {
 };
 std::vector<UnusableData> gaps_of_limited_brokers(const cluster::ClusterView& view, Monotonic now);
 
-/// A sentence that says why the copies of `brokers` can't be counted; empty if they can.
-std::string why_copies_are_unclear(const cluster::DataState& data,
-                                   const std::vector<LimitedBroker>& brokers);
+/// A sentence that says why the replicas of `brokers` can't be counted; empty if they can.
+std::string why_replicas_are_unclear(const cluster::DataState& data,
+                                     const std::vector<LimitedBroker>& brokers);
 
 }  // namespace druidwatch::analysis

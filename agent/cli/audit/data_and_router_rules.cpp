@@ -86,7 +86,7 @@ Outcome segments_are_available(const AuditInput& input) {
         kept("The Coordinator counts no unavailable segment.", {}));
 }
 
-Outcome segments_have_copies(const AuditInput& input) {
+Outcome segments_have_replicas(const AuditInput& input) {
     std::vector<std::string> tiers;
     for (const auto& tier : invariants::data::data_tiers({input.view(), input.now})) {
         if (tier.headroom >= 0)

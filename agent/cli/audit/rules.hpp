@@ -38,7 +38,7 @@ Outcome one_version(const AuditInput& input);
 Outcome routers_forward(const AuditInput& input);
 Outcome has_historicals(const AuditInput& input);
 Outcome segments_are_available(const AuditInput& input);
-Outcome segments_have_copies(const AuditInput& input);
+Outcome segments_have_replicas(const AuditInput& input);
 
 // In operation_rules.cpp, each with the condition under which it applies.
 Outcome certificates_last(const AuditInput& input);

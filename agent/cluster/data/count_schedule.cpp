@@ -40,7 +40,7 @@ bool is_count_due(const DataState& data, const Master& leader, Monotonic now) {
 
 /// Whether the last list does not show yet that this Historical has just left or returned. Druid
 /// drops one at once after a normal stop, and after a crash when its session ends. When one is
-/// back, the agent wants to see its size before the Coordinator drops surplus copies.
+/// back, the agent wants to see its size before the Coordinator drops surplus replicas.
 bool is_list_outdated(const DruidView& view, const Historical& node, Monotonic recent_since) {
     const auto gone_since = std::max(node.ready.failing_since(), node.unannounced_since);
     const auto& timeline = node.ready.timeline();
@@ -122,22 +122,22 @@ bool is_rule_change_due(const DataState& data, const Master& leader) {
 
 Duration count_interval(const DataState& data, const Master& leader) {
     const auto cost =
-        cost_of(leader.loaded) + cost_of(leader.unavailable) + cost_of(leader.missing_copies);
+        cost_of(leader.loaded) + cost_of(leader.unavailable) + cost_of(leader.missing_replicas);
     const auto sources = data.sources | std::views::values;
     const bool has_fault =
         data.sizes->unconfirmed() || std::ranges::any_of(sources, [](const DataSource& source) {
             return source.loss.has_cause() || source.is_share_outdated ||
-                   source.unloaded_segments.is_suspect() || source.unloaded_copies.is_stalled() ||
+                   source.unloaded_segments.is_suspect() || source.unloaded_replicas.is_stalled() ||
                    (source.unloaded_share.is_suspect() && !source.may_have_cold_segments());
         });
-    // Only the next runs tell a hand-off from copies that stay missing.
-    const bool are_copies_in_doubt = std::ranges::any_of(sources, [](const DataSource& source) {
-        return source.unloaded_copies.is_suspect() ||
-               (source.missing_copies > 0 && !source.replicated_at);
+    // Only the next runs tell a hand-off from replicas that stay missing.
+    const bool are_replicas_in_doubt = std::ranges::any_of(sources, [](const DataSource& source) {
+        return source.unloaded_replicas.is_suspect() ||
+               (source.missing_replicas > 0 && !source.replicated_at);
     });
     // The first count is slow, because the JVM has not compiled its code yet.
     const bool is_first = leader.loaded.observations().size() < 2;
-    const bool is_well = !has_fault && !are_copies_in_doubt && !is_first;
+    const bool is_well = !has_fault && !are_replicas_in_doubt && !is_first;
     return std::clamp<Duration>((is_well ? pause_while_well : pause_per_cost) * cost,
                                 has_fault ? 5s : 60s, config::Poll{}.segments.interval);
 }
@@ -155,8 +155,8 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
         return nullptr;
     if (asked_at(leader.unavailable) < asked_at(leader.loaded))
         return &checks::unavailable_segments;
-    if (asked_at(leader.missing_copies) < asked_at(leader.unavailable))
-        return &checks::missing_copies;
+    if (asked_at(leader.missing_replicas) < asked_at(leader.unavailable))
+        return &checks::missing_replicas;
     return nullptr;
 }
 
@@ -191,7 +191,7 @@ const CheckInfo* due_check_of_sizes(const DruidView& view, const Master& leader,
 }
 
 std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(
-    const MissingCopies& missing) {
+    const MissingReplicaCounts& missing) {
     std::pair<LoadedShares, UnavailableSegments> counts;
     for (const auto& in_tier : missing.copies | std::views::values) {
         for (const auto& [source, copies] : in_tier) {
@@ -200,7 +200,7 @@ std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(
             counts.second.segments[source] = 0;
         }
     }
-    // The answer is also empty if no run has counted the copies.
+    // The answer is also empty if no run has counted the replicas.
     if (counts.first.percent.empty() || !missing.unreadable.empty()) return {};
     return counts;
 }

@@ -34,9 +34,9 @@ bool is_last_run_current(const Master& leader, Instant now);
 /// Whether the Coordinator has run its rules within two periods. False before Druid 32.
 bool has_run_lately(const Master& leader, Instant now);
 
-/// If no copy is missing, every segment that the rules want is loaded. Returns the answers to
+/// If no replica is missing, every segment that the rules want is loaded. Returns the answers to
 /// `loadstatus` and `loadstatus?simple` that say this; nullopt if `missing` does not prove it.
 std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(
-    const MissingCopies& missing);
+    const MissingReplicaCounts& missing);
 
 }  // namespace druidwatch::cluster

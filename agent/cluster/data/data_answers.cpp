@@ -110,11 +110,11 @@ std::optional<UnavailableSegments> read_unavailable(json::value answer) {
     return UnavailableSegments{std::move(counts->values)};
 }
 
-std::optional<MissingCopies> read_missing_copies(json::value answer) {
+std::optional<MissingReplicaCounts> read_missing_replicas(json::value answer) {
     const auto tiers = read_fields(answer, read_counts);
-    // Each data source may lack copies in a tier that is not understood.
+    // Each data source may lack replicas in a tier that is not understood.
     if (!tiers || !tiers->unreadable.empty()) return {};
-    MissingCopies missing;
+    MissingReplicaCounts missing;
     for (const auto& [tier, counts] : tiers->values) {
         missing.copies[tier] = counts.values;
         std::ranges::copy(counts.unreadable, std::back_inserter(missing.unreadable));
@@ -176,8 +176,8 @@ Result<UnavailableSegments> parse_unavailable_segments(int status, std::string_v
     return parse_with(status, body, read_unavailable);
 }
 
-Result<MissingCopies> parse_missing_copies(int status, std::string_view body) {
-    return parse_with(status, body, read_missing_copies);
+Result<MissingReplicaCounts> parse_missing_replicas(int status, std::string_view body) {
+    return parse_with(status, body, read_missing_replicas);
 }
 
 Result<Rules> parse_rules(int status, std::string_view body) {
@@ -214,7 +214,7 @@ std::string describe(const UnavailableSegments& unavailable) {
     return fmt::format("unavailable segments: {}", sum_of(unavailable.segments));
 }
 
-std::string describe(const MissingCopies& missing) {
+std::string describe(const MissingReplicaCounts& missing) {
     std::int64_t sum = 0;
     for (const auto& [tier, counts] : missing.copies) sum += sum_of(counts);
     return fmt::format("missing replicas: {}", sum);

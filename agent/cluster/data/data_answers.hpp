@@ -35,8 +35,8 @@ std::string describe(const LoadedShares& shares);
 /// Reads `loadstatus`: {"events":66.66666666666667,"users":100.0,"new_stream":"NaN"}
 Result<LoadedShares> parse_loaded_shares(int status, std::string_view body);
 
-/// How many segments should have a copy and had none, in the last run of the Coordinator's duties.
-/// Segments that are newer than that run count, too.
+/// How many segments should have a replica and had none, in the last run of the Coordinator's
+/// duties. Segments that are newer than that run count, too.
 struct UnavailableSegments {
     ByDataSource<std::int64_t> segments;
 
@@ -48,18 +48,18 @@ std::string describe(const UnavailableSegments& unavailable);
 /// Reads `loadstatus?simple`: {"events":10,"users":0}
 Result<UnavailableSegments> parse_unavailable_segments(int status, std::string_view body);
 
-/// How many copies were missing in that run, with those of unavailable segments.
-struct MissingCopies {
+/// How many replicas were missing in that run, with those of unavailable segments.
+struct MissingReplicaCounts {
     ByDruidTier<ByDataSource<std::int64_t>> copies;
     std::vector<std::string> unreadable{};
 
-    bool operator==(const MissingCopies&) const = default;
+    bool operator==(const MissingReplicaCounts&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(MissingCopies, (), (copies, unreadable))
-std::string describe(const MissingCopies& missing);
+BOOST_DESCRIBE_STRUCT(MissingReplicaCounts, (), (copies, unreadable))
+std::string describe(const MissingReplicaCounts& missing);
 
 /// Reads `loadstatus?full`: {"_default_tier":{"events":10,"users":20}}
-Result<MissingCopies> parse_missing_copies(int status, std::string_view body);
+Result<MissingReplicaCounts> parse_missing_replicas(int status, std::string_view body);
 
 /// One retention rule.
 struct Rule {
@@ -90,7 +90,7 @@ struct Rules {
     /// Whether the Coordinator has not read its rules. Druid always has a default rule.
     bool is_empty() const { return chains.empty() && unreadable.empty(); }
     /// The rules that may match a segment: those of its data source, and then the default ones.
-    /// Empty if they are not known. Each tier of an alias gets all copies of that alias.
+    /// Empty if they are not known. Each tier of an alias gets all replicas of that alias.
     std::vector<Rule> of(const std::string& data_source, const std::string& default_rule,
                          const TierAliases& aliases) const;
     bool operator==(const Rules&) const = default;

@@ -6,19 +6,19 @@ namespace druidwatch::cluster {
 
 namespace {
 
-bool keeps_no_copy(const Rule& rule) {
+bool keeps_no_replica(const Rule& rule) {
     return rule.action == Rule::Action::load && rule.copies.empty();
 }
 
 }  // namespace
 
 bool DataSource::may_have_cold_segments() const {
-    return rules.empty() || std::ranges::any_of(rules, keeps_no_copy);
+    return rules.empty() || std::ranges::any_of(rules, keeps_no_replica);
 }
 
 bool DataSource::has_only_cold_segments() const {
     return !rules.empty() && std::ranges::all_of(rules, [](const Rule& rule) {
-        return keeps_no_copy(rule) || rule.action == Rule::Action::drop;
+        return keeps_no_replica(rule) || rule.action == Rule::Action::drop;
     });
 }
 
@@ -29,14 +29,14 @@ bool DataSource::is_stalled() const {
     return !may_have_cold_segments() && unloaded_share.is_stalled();
 }
 
-std::optional<std::int64_t> DataSource::all_missing_copies() const {
+std::optional<std::int64_t> DataSource::all_missing_replicas() const {
     if (!missing_by_tier) return {};
     std::int64_t sum = 0;
     for (const auto& [tier, count] : *missing_by_tier) sum += count;
     return sum;
 }
 
-int DataSource::most_copies_in(const std::string& tier) const {
+int DataSource::most_replicas_in(const std::string& tier) const {
     int most = 0;
     for (const auto& rule : rules) {
         if (rule.copies.contains(tier)) most = std::max(most, rule.copies.at(tier));
@@ -44,7 +44,7 @@ int DataSource::most_copies_in(const std::string& tier) const {
     return most;
 }
 
-int DataSource::fewest_copies() const {
+int DataSource::fewest_replicas() const {
     std::optional<int> fewest;
     for (const auto& rule : rules) {
         int copies = rule.action == Rule::Action::broadcast ? 1 : 0;

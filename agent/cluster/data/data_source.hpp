@@ -15,9 +15,9 @@ struct DataSource {
     double percent = 100;  ///< of its segments are loaded
     // From a run of the duties after the last change; else nullopt.
     std::optional<std::int64_t> unavailable;
-    std::optional<ByDruidTier<std::int64_t>> missing_by_tier;  ///< copies, as Druid reports them
+    std::optional<ByDruidTier<std::int64_t>> missing_by_tier;  ///< replicas, as Druid reports them
     std::optional<std::int64_t>
-        missing_copies;  ///< of available segments, in tiers that ever had enough servers
+        missing_replicas;  ///< of available segments, in tiers that ever had enough servers
 
     Amount measured;  ///< by the last sizes, with the share that was loaded then
 
@@ -25,13 +25,13 @@ struct DataSource {
     double baseline = 100;           ///< the last percent that no departure can have changed
     double enough = 100;             ///< the percent at which nothing was unavailable by the rules
     bool is_share_outdated = false;  ///< `percent` is from a loss that has ended since
-    /// How many segments without wanted copies an old release reports as unavailable.
+    /// How many segments without wanted replicas an old release reports as unavailable.
     std::optional<std::int64_t> cold_segments;
-    /// When its available segments last had all copies; nullopt if copies have stayed missing since
-    /// then although no server was absent.
+    /// When its available segments last had all replicas; nullopt if replicas have stayed missing
+    /// since then although no server was absent.
     std::optional<Monotonic> replicated_at;
-    std::int64_t reported_copies = 0;  ///< missing ones, with those of unavailable segments
-    std::int64_t reported_when_replicated = 0;  ///< `reported_copies` at `replicated_at`
+    std::int64_t reported_replicas = 0;  ///< missing ones, with those of unavailable segments
+    std::int64_t reported_when_replicated = 0;  ///< `reported_replicas` at `replicated_at`
 
     /// Segments were missing at the agent's first count, and nothing has shown yet that they are
     /// new ones. By this time, the backlogs can tell.
@@ -40,7 +40,7 @@ struct DataSource {
     Loss loss;
     Backlog unloaded_share;
     Backlog unloaded_segments;
-    Backlog unloaded_copies;
+    Backlog unloaded_replicas;
 
     /// Whether a rule may keep segments only in deep storage. Then `percent` is below 100 on
     /// purpose.
@@ -49,11 +49,11 @@ struct DataSource {
     /// Whether the oldest missing segments are not loaded.
     bool is_stalled() const;
     /// The sum of `missing_by_tier`.
-    std::optional<std::int64_t> all_missing_copies() const;
-    /// The most copies that any of its rules wants in this tier.
-    int most_copies_in(const std::string& tier) const;
-    /// The fewest copies that any of its rules wants in all tiers together; at least 1.
-    int fewest_copies() const;
+    std::optional<std::int64_t> all_missing_replicas() const;
+    /// The most replicas that any of its rules wants in this tier.
+    int most_replicas_in(const std::string& tier) const;
+    /// The fewest replicas that any of its rules wants in all tiers together; at least 1.
+    int fewest_replicas() const;
 };
 
 }  // namespace druidwatch::cluster

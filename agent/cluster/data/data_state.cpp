@@ -13,12 +13,12 @@ namespace {
 /// the wait of VerdictUnknown, so that a long backfill raises no alert.
 constexpr milliseconds first_gap_explained_within = 4min;
 
-bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
+bool has_rule_without_replica(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
     return std::ranges::any_of(source.rules,
-                               [&](const Rule& rule) { return has_no_copy_left(rule, tiers); });
+                               [&](const Rule& rule) { return has_no_replica_left(rule, tiers); });
 }
 
-/// Call it if the last run of the duties found no segment without a copy.
+/// Call it if the last run of the duties found no segment without a replica.
 void end_loss_by_run(DataSource& source) {
     // The agent may have counted the share during this loss. If that low share became the baseline,
     // the next loss would show no fall.
@@ -33,8 +33,8 @@ void end_loss_by_run(DataSource& source) {
 }
 
 /// nullopt if the answer has nothing that is understood about this data source.
-std::optional<ByDruidTier<std::int64_t>> copies_of(const std::string& source,
-                                                   const MissingCopies& missing) {
+std::optional<ByDruidTier<std::int64_t>> replicas_of(const std::string& source,
+                                                     const MissingReplicaCounts& missing) {
     ByDruidTier<std::int64_t> tiers;
     for (const auto& [tier, counts] : missing.copies) {
         if (counts.contains(source)) tiers[tier] = counts.at(source);
@@ -45,7 +45,7 @@ std::optional<ByDruidTier<std::int64_t>> copies_of(const std::string& source,
 
 }  // namespace
 
-int copies_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
+int replicas_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
     int left = 0;
     for (const auto& [tier, size] : tiers) {
         if (rule.action == Rule::Action::broadcast) {
@@ -57,8 +57,8 @@ int copies_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
     return left;
 }
 
-bool has_no_copy_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
-    return !rule.copies.empty() && copies_left(rule, tiers) == 0;
+bool has_no_replica_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
+    return !rule.copies.empty() && replicas_left(rule, tiers) == 0;
 }
 
 ByDruidTier<TierSize> DataState::tier_sizes(Monotonic since,
@@ -76,7 +76,7 @@ ByDruidTier<TierSize> DataState::tier_sizes(Monotonic since,
 bool DataState::is_exposed(const DataSource& source) const {
     if (source.has_only_cold_segments()) return false;
     if (source.rules.empty() || !source.replicated_at) return true;
-    return has_rule_without_copy(source, tier_sizes(*source.replicated_at));
+    return has_rule_without_replica(source, tier_sizes(*source.replicated_at));
 }
 
 bool DataState::has_loss() const {
@@ -97,7 +97,7 @@ void DataState::note_change(Monotonic now) {
     last_run_end_.reset();
     runs_ended_ = 0;
     for (auto& [name, source] : sources) {
-        source.unavailable = source.missing_copies = std::nullopt;
+        source.unavailable = source.missing_replicas = std::nullopt;
         source.missing_by_tier.reset();
     }
 }
@@ -118,9 +118,9 @@ void DataState::note_departure(const std::string& name, DataServer& server, Mono
 void DataState::note_size(const std::string& tier, int serving) {
     auto& most = most_servers[tier];
     if (serving <= most) return;
-    // The tier was too small for these sources, so their further copies are not there yet.
+    // The tier was too small for these sources, so their further replicas are not there yet.
     for (auto& [name, source] : sources) {
-        if (source.most_copies_in(tier) > most) source.replicated_at.reset();
+        if (source.most_replicas_in(tier) > most) source.replicated_at.reset();
     }
     most = serving;
 }
@@ -201,7 +201,7 @@ void DataState::take(const LoadedShares& shares, Instant asked) {
             // segments.
             const bool may_be_lost = !uncounted.empty() && percent > 0 &&
                                      !source.may_have_cold_segments() &&
-                                     has_rule_without_copy(source, tier_sizes());
+                                     has_rule_without_replica(source, tier_sizes());
             source.baseline = may_be_lost ? 100 : percent;
             if (!counted_at) begin_source(name, source, percent);
         }
@@ -245,12 +245,12 @@ void DataState::blame_departures(DataSource& source) const {
         // New segments lower the share, too. So the servers must have been able to cause it.
         // After a long pause of the agent, the two may have nothing to do with each other.
         const bool is_proved = is_exposed(source) && !(remembered_ && remembered_->is_old);
-        source.loss.take(is_proved ? Event::last_copies_left : Event::copies_left,
+        source.loss.take(is_proved ? Event::last_replicas_left : Event::replicas_left,
                          {uncounted, whole});
     } else if (source.baseline > 0 && source.percent < source.enough &&
                !source.unloaded_share.is_stalled() && is_exposed(source)) {
         // Segments that were loaded since the last count may hide the fall.
-        source.loss.take(Event::copies_left, {uncounted, source.enough});
+        source.loss.take(Event::replicas_left, {uncounted, source.enough});
     }
 }
 
@@ -298,10 +298,10 @@ void DataState::follow_unavailable(DataSource& source, std::int64_t count, Monot
         return;
     }
     if (source.unloaded_segments.is_stalled()) loss.take(Event::loading_stalled);
-    // The share counts the copies on clones, and this answer does not.
+    // The share counts the replicas on clones, and this answer does not.
     if (!config.clones.empty() && source.percent >= source.enough && is_exposed(source)) {
         const auto absent = absent_since(source.replicated_at.value_or(Monotonic{}));
-        if (!absent.empty()) loss.take(Event::last_copies_left, {absent});
+        if (!absent.empty()) loss.take(Event::last_replicas_left, {absent});
     }
 }
 
@@ -310,15 +310,15 @@ bool DataState::may_count_cold_segments(const DataSource& source) const {
            source.may_have_cold_segments();
 }
 
-/// While no wanted copy is missing, all reported segments are cold ones. Otherwise, those that the
-/// report has in addition are unavailable.
+/// While no wanted replica is missing, all reported segments are cold ones. Otherwise, those that
+/// the report has in addition are unavailable.
 std::optional<std::int64_t> DataState::without_cold_segments(DataSource& source,
                                                              std::int64_t reported) const {
     if (!source.missing_by_tier) return {};
     const bool is_server_absent = !absent_since({}).empty();
     std::int64_t missing = 0;
     for (const auto& [tier, count] : *source.missing_by_tier) {
-        if (is_server_absent || can_hold_all_copies(tier, source)) missing += count;
+        if (is_server_absent || can_hold_all_replicas(tier, source)) missing += count;
     }
     if (missing == 0) source.cold_segments = reported;
     if (!source.cold_segments) return {};
@@ -328,45 +328,46 @@ std::optional<std::int64_t> DataState::without_cold_segments(DataSource& source,
     return count;
 }
 
-/// Without a load rule, the missing copies are broadcast segments for a new server. And a tier that
-/// was always too small, such as one Historical with the default rule, lacks copies for ever.
-bool DataState::can_hold_all_copies(const std::string& tier, const DataSource& source) const {
-    const auto wanted = source.most_copies_in(tier);
+/// Without a load rule, the missing replicas are broadcast segments for a new server. And a tier
+/// that was always too small, such as one Historical with the default rule, lacks replicas for
+/// ever.
+bool DataState::can_hold_all_replicas(const std::string& tier, const DataSource& source) const {
+    const auto wanted = source.most_replicas_in(tier);
     return wanted > 0 && (!most_servers.contains(tier) || most_servers.at(tier) >= wanted);
 }
 
 /// For `check`, which has no past. A segment that is newer than the last run counts in `?simple`,
-/// but not in `?full` (DruidCoordinator.java). A lost segment lacks all its copies there.
+/// but not in `?full` (DruidCoordinator.java). A lost segment lacks all its replicas there.
 bool DataState::lacks_only_new_segments(const DataSource& source) const {
-    const auto missing = source.all_missing_copies();
+    const auto missing = source.all_missing_replicas();
     if (!is_last_run_current || !source.unavailable || !missing) return false;
-    const auto wanted = source.fewest_copies();
-    // The missing copies may be those of hand-offs. If Historicals took several copies of some
-    // segments, they also took single copies of others. Then more would be missing.
+    const auto wanted = source.fewest_replicas();
+    // The missing replicas may be those of hand-offs. If Historicals took several replicas of some
+    // segments, they also took single replicas of others. Then more would be missing.
     const bool may_be_hand_offs =
         wanted > 1 &&
         missing <= wanted * std::min(*source.unavailable, Backlog::runs_to_load * tasks_);
     return missing < wanted || may_be_hand_offs;
 }
 
-void DataState::follow_copies(DataSource& source, Monotonic asked) const {
-    const auto before = std::exchange(source.missing_copies, std::nullopt);
+void DataState::follow_replicas(DataSource& source, Monotonic asked) const {
+    const auto before = std::exchange(source.missing_replicas, std::nullopt);
     if (!source.unavailable || !source.missing_by_tier || source.rules.empty()) return;
     std::vector<MissingInTier> tiers;
     for (const auto& [tier, count] : *source.missing_by_tier) {
-        if (can_hold_all_copies(tier, source))
-            tiers.push_back({count, source.most_copies_in(tier)});
+        if (can_hold_all_replicas(tier, source))
+            tiers.push_back({count, source.most_replicas_in(tier)});
     }
     const auto missing =
-        corrected_count(tiers, *source.unavailable, {source.reported_copies, before.value_or(0)},
+        corrected_count(tiers, *source.unavailable, {source.reported_replicas, before.value_or(0)},
                         source.is_stalled());
-    source.reported_copies = missing.reported;
-    source.missing_copies = missing.of_available;
+    source.reported_replicas = missing.reported;
+    source.missing_replicas = missing.of_available;
 
     const bool is_server_absent = !absent_since(source.replicated_at.value_or(Monotonic{})).empty();
-    const auto loading = loading_of_copies(source, asked);
-    source.unloaded_copies.update(static_cast<double>(missing.of_available), asked,
-                                  is_server_absent ? 0s : patience(), loading);
+    const auto loading = loading_of_replicas(source, asked);
+    source.unloaded_replicas.update(static_cast<double>(missing.of_available), asked,
+                                    is_server_absent ? 0s : patience(), loading);
 
     const ReplicaCount count{.missing = missing,
                              .asked = asked,
@@ -376,28 +377,28 @@ void DataState::follow_copies(DataSource& source, Monotonic asked) const {
     const auto at_last_proof =
         source.replicated_at ? std::optional(source.reported_when_replicated) : std::nullopt;
     const bool are_replaced = are_replicas_replaced(count, at_last_proof, changed_at);
-    if (are_replaced) source.unloaded_copies = {};
+    if (are_replaced) source.unloaded_replicas = {};
     if (are_replaced || lacks_no_replica(count) ||
-        lacks_only_one_hand_off(count, source.unloaded_copies)) {
+        lacks_only_one_hand_off(count, source.unloaded_replicas)) {
         source.replicated_at = asked;
         source.reported_when_replicated = missing.reported;
-    } else if (source.unloaded_copies.is_stalled() && !is_server_absent) {
+    } else if (source.unloaded_replicas.is_stalled() && !is_server_absent) {
         source.replicated_at.reset();
     }
 }
 
-void DataState::take(const MissingCopies& missing, Instant asked) {
+void DataState::take(const MissingReplicaCounts& missing, Instant asked) {
     const auto reported = std::exchange(reported_unavailable_, {}).segments;
     if (!has_run_since_change()) return;
     bool is_whole = true;
     for (auto& [name, source] : sources) {
-        source.missing_by_tier = copies_of(name, missing);
+        source.missing_by_tier = replicas_of(name, missing);
         if (reported.contains(name)) {
             source.unavailable = without_cold_segments(source, reported.at(name));
             if (source.unavailable) follow_unavailable(source, *source.unavailable, asked.mono);
         }
         // With steady batch jobs, `?simple` may never be 0.
-        if (source.loss.has_cause() && source.all_missing_copies() == 0) end_loss_by_run(source);
+        if (source.loss.has_cause() && source.all_missing_replicas() == 0) end_loss_by_run(source);
         // An overshadowed segment counts as unavailable until it is marked as unused. But no rule
         // wants a replica of it (RunRules.java). A segment that is new or lost since the last run
         // looks the same, and the last run may be two periods old.
@@ -405,7 +406,7 @@ void DataState::take(const MissingCopies& missing, Instant asked) {
             (is_last_run_current && source.is_stalled()) ||
             (has_run_lately &&
              source.unloaded_segments.was_never_empty_since(asked.mono - period_ * 5 / 2));
-        const bool lacks_nothing_wanted = has_run_seen_it && source.all_missing_copies() == 0;
+        const bool lacks_nothing_wanted = has_run_seen_it && source.all_missing_replicas() == 0;
         const bool is_in_doubt = source.is_stalled() || asked.mono < source.unexplained_until;
         if (lacks_nothing_wanted ||
             (is_in_doubt && !source.loss.has_cause() && lacks_only_new_segments(source))) {
@@ -413,13 +414,13 @@ void DataState::take(const MissingCopies& missing, Instant asked) {
             source.unexplained_until.reset();
             source.unloaded_share = source.unloaded_segments = {};
         }
-        follow_copies(source, asked.mono);
+        follow_replicas(source, asked.mono);
         is_whole = is_whole && !source.loss.has_cause() &&
                    (source.replicated_at == asked.mono || source.has_only_cold_segments());
     }
     follow_stop_of_loading(asked.mono);
     if (!missing.copies.empty()) follow_progress_of_tiers(asked.mono);
-    if (!missing.copies.empty()) copies_counted_at = asked;
+    if (!missing.copies.empty()) replicas_counted_at = asked;
     if (!is_whole) return;
     for (auto& [name, server] : servers) server.absence.reset();
 }

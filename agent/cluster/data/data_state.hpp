@@ -30,7 +30,7 @@ struct DataServer {
     std::optional<Monotonic> queued_since{};  ///< its load queue has not been empty since then
 
     /// It has left with segments, or has lost them all. This ends when it has as many bytes again,
-    /// or when other servers have all copies.
+    /// or when other servers have all replicas.
     struct Absence {
         Monotonic last_seen;
         Monotonic since;
@@ -47,14 +47,14 @@ struct DataServer {
 /// The Historicals of one of Druid's tiers, without clones.
 struct TierSize {
     int serving = 0;
-    int absent = 0;  ///< their copies are gone; one that is back with fewer segments also serves
+    int absent = 0;  ///< their replicas are gone; one that is back with fewer segments also serves
 };
 
-/// How many copies of a segment are left in the worst case, if it had all that the rule and the
+/// How many replicas of a segment are left in the worst case, if it had all that the rule and the
 /// sizes of the tiers allow.
-int copies_left(const Rule& rule, const ByDruidTier<TierSize>& tiers);
-/// Whether the rule wants copies, and `copies_left` is 0.
-bool has_no_copy_left(const Rule& rule, const ByDruidTier<TierSize>& tiers);
+int replicas_left(const Rule& rule, const ByDruidTier<TierSize>& tiers);
+/// Whether the rule wants replicas, and `replicas_left` is 0.
+bool has_no_replica_left(const Rule& rule, const ByDruidTier<TierSize>& tiers);
 
 /// Concludes from the leading Coordinator's answers which segments are missing, and whether they
 /// went with a Historical. It outlasts a change of leader, because a loss shows only in a
@@ -72,7 +72,7 @@ struct DataState {
     // When the last answers were requested.
     std::optional<Monotonic> listed_at;
     std::optional<Instant> counted_at;
-    std::optional<Instant> copies_counted_at;
+    std::optional<Instant> replicas_counted_at;
     /// When a Historical last came or left, or the leader, the rules or the pause changed.
     std::optional<Monotonic> changed_at;
     /// Since when any segment is loaded; the beginning of time if that was so at the first count.
@@ -105,7 +105,7 @@ struct DataState {
     void take(const ServersSeen& list, Instant asked);
     void take(const LoadedShares& shares, Instant asked);
     void take(const UnavailableSegments& unavailable, Instant asked);
-    void take(const MissingCopies& missing, Instant asked);
+    void take(const MissingReplicaCounts& missing, Instant asked);
     void take(const Rules& new_rules, Instant asked);
     void take(const DynamicConfig& new_config, Instant asked);
     void take(const Duties& duties, Instant asked);
@@ -141,7 +141,7 @@ struct DataState {
     /// they are listed.
     ByDruidTier<TierSize> tier_sizes(Monotonic since = {},
                                      const std::set<std::string>& failing = {}) const;
-    /// Whether a segment may have had all its copies on absent servers.
+    /// Whether a segment may have had all its replicas on absent servers.
     bool is_exposed(const DataSource& source) const;
     /// Whether it lacks replicas, but only in tiers whose number of missing replicas falls.
     bool waits_in_filling_tiers(const DataSource& source) const;
@@ -160,7 +160,7 @@ struct DataState {
     void blame_departures(DataSource& source) const;
     void end_loss_if_back(DataSource& source) const;
     void follow_unavailable(DataSource& source, std::int64_t count, Monotonic asked) const;
-    void follow_copies(DataSource& source, Monotonic asked) const;
+    void follow_replicas(DataSource& source, Monotonic asked) const;
     void follow_bytes(double change, Instant asked);
     void excuse_servers_emptied_by_rules();
     void follow_stop_of_loading(Monotonic asked);
@@ -169,9 +169,9 @@ struct DataState {
     bool may_count_cold_segments(const DataSource& source) const;
     std::optional<std::int64_t> without_cold_segments(DataSource& source,
                                                       std::int64_t reported) const;
-    bool can_hold_all_copies(const std::string& tier, const DataSource& source) const;
+    bool can_hold_all_replicas(const std::string& tier, const DataSource& source) const;
     /// `missing_by_tier`, with only the tiers that lack replicas and can hold them.
-    ByDruidTier<std::int64_t> loadable_copies(const DataSource& source) const;
+    ByDruidTier<std::int64_t> loadable_replicas(const DataSource& source) const;
     /// How long an amount of new work may stay the same.
     milliseconds patience() const { return std::max<milliseconds>(3min, 3 * period_); }
     bool lacks_only_new_segments(const DataSource& source) const;
@@ -180,16 +180,17 @@ struct DataState {
     Loading::Pace pace_in(const std::string& tier, int needed, Monotonic now) const;
     Loading::Pace pace_of_segments(const DataSource& source, Monotonic now) const;
     double new_segments_per_run(const DataSource& source, Monotonic now) const;
-    Loading loading_of_copies(const DataSource& source, Monotonic now) const;
+    Loading loading_of_replicas(const DataSource& source, Monotonic now) const;
 
     CopyOnWrite<DataMemory> remembered_;  ///< empty once a list and a count were compared with it
     std::optional<Monotonic> accepted_at_;
     ByDruidTier<TierProgress> progress_;
 
     Release release_ = since_32;
-    milliseconds period_ = 1min;                ///< of the duties
-    UnavailableSegments reported_unavailable_;  ///< by an old release, until the copies are counted
-    std::int64_t tasks_ = 0;                    ///< that serve segments
+    milliseconds period_ = 1min;  ///< of the duties
+    UnavailableSegments
+        reported_unavailable_;  ///< by an old release, until the replicas are counted
+    std::int64_t tasks_ = 0;    ///< that serve segments
     std::optional<std::string> last_run_end_;
     WallTime measured_at_{};  ///< when the last sizes were requested
     int runs_ended_ = 0;      ///< since the last change; the first may have begun before it

@@ -26,7 +26,7 @@ void DataState::follow_stop_of_loading(Monotonic asked) {
     // while nothing is loaded.
     const auto lacks_wanted_segments = [&](const DataSource& one) {
         return one.is_stalled() && one.unavailable > 0 &&
-               (one.reported_copies > 0 ||
+               (one.reported_replicas > 0 ||
                 static_cast<double>(*one.unavailable) > one.unloaded_segments.lowest({}, asked));
     };
     if (std::ranges::any_of(all, lacks_wanted_segments) && !has_loss() &&
@@ -35,11 +35,11 @@ void DataState::follow_stop_of_loading(Monotonic asked) {
         is_loading_stopped = true;
 }
 
-ByDruidTier<std::int64_t> DataState::loadable_copies(const DataSource& source) const {
+ByDruidTier<std::int64_t> DataState::loadable_replicas(const DataSource& source) const {
     ByDruidTier<std::int64_t> loadable;
     if (!source.missing_by_tier) return loadable;
     for (const auto& [tier, count] : *source.missing_by_tier) {
-        if (count > 0 && can_hold_all_copies(tier, source)) loadable[tier] = count;
+        if (count > 0 && can_hold_all_replicas(tier, source)) loadable[tier] = count;
     }
     return loadable;
 }
@@ -47,14 +47,14 @@ ByDruidTier<std::int64_t> DataState::loadable_copies(const DataSource& source) c
 void DataState::follow_progress_of_tiers(Monotonic asked) {
     ByDruidTier<std::int64_t> missing;
     for (const auto& source : sources | std::views::values) {
-        for (const auto& [tier, count] : loadable_copies(source)) missing[tier] += count;
+        for (const auto& [tier, count] : loadable_replicas(source)) missing[tier] += count;
     }
     std::erase_if(progress_, [&](const auto& one) { return !missing.contains(one.first); });
     for (const auto& [tier, count] : missing) progress_[tier].update(count, asked, patience());
 }
 
 bool DataState::waits_in_filling_tiers(const DataSource& source) const {
-    const auto missing = loadable_copies(source);
+    const auto missing = loadable_replicas(source);
     return !missing.empty() &&
            std::ranges::all_of(missing | std::views::keys, [&](const std::string& tier) {
                return progress_.contains(tier) && progress_.at(tier).falls();
@@ -90,7 +90,7 @@ Loading::Pace DataState::pace_of_segments(const DataSource& source, Monotonic no
     auto pace = Loading::Pace::none;
     if (source.percent == 100) return pace;
     for (const auto& [tier, size] : most_servers) {
-        if (source.rules.empty() || source.most_copies_in(tier) > 0)
+        if (source.rules.empty() || source.most_replicas_in(tier) > 0)
             pace = std::max(pace, pace_in(tier, 1, now));
     }
     return pace;
@@ -110,16 +110,16 @@ double DataState::new_segments_per_run(const DataSource& source, Monotonic now) 
     const auto added = 100 * waiting * (1 / later - 1 / earlier);
     // A task serves its segment until the hand-off, so that segment never waits.
     const auto hand_offs = static_cast<double>(
-        std::min(source.missing_copies.value_or(0) / source.fewest_copies(), tasks_));
+        std::min(source.missing_replicas.value_or(0) / source.fewest_replicas(), tasks_));
     return std::max(loaded, added * period_ / half - hand_offs);
 }
 
 /// In a hand-off, only a task has the segment. Druid then reports the segment as available, and
 /// its replicas as missing (SegmentReplicaCountMap.java).
-Loading DataState::loading_of_copies(const DataSource& source, Monotonic now) const {
+Loading DataState::loading_of_replicas(const DataSource& source, Monotonic now) const {
     Loading loading{.pace = Loading::Pace::busy};
-    for (const auto& [tier, count] : loadable_copies(source)) {
-        const auto wanted = source.most_copies_in(tier);
+    for (const auto& [tier, count] : loadable_replicas(source)) {
+        const auto wanted = source.most_replicas_in(tier);
         loading.pace = std::min(loading.pace, pace_in(tier, wanted, now));
         if (tasks_ > 0) loading.new_per_run += wanted;
     }

@@ -15,8 +15,8 @@ constexpr auto transitions = std::to_array<std::array<Loss::State, 4>>({
     // clang-format off
     // whole      short_start  suspected  lost
     {short_start, short_start, suspected, lost},   // first_count_is_short
-    {lost,        lost,        lost,      lost},   // last_copies_left
-    {suspected,   suspected,   suspected, lost},   // copies_left
+    {lost,        lost,        lost,      lost},   // last_replicas_left
+    {suspected,   suspected,   suspected, lost},   // replicas_left
     {whole,       whole,       whole,     lost},   // share_rose
     {whole,       short_start, lost,      lost},   // loading_stalled
     {whole,       short_start, whole,     whole},  // segments_returned

@@ -22,11 +22,11 @@ class Loss {
 
     enum class Event : std::uint8_t {
         first_count_is_short,
-        last_copies_left,     ///< segments are missing, and absent servers may have had all copies
-        copies_left,          ///< the same, but either of the two is not shown
-        share_rose,           ///< the Coordinator has loaded segments
-        loading_stalled,      ///< the number of unavailable segments does not fall
-        segments_returned,    ///< the share is as before, or the servers are back
+        last_replicas_left,  ///< segments are missing, and absent servers may have had all replicas
+        replicas_left,       ///< the same, but either of the two is not shown
+        share_rose,          ///< the Coordinator has loaded segments
+        loading_stalled,     ///< the number of unavailable segments does not fall
+        segments_returned,   ///< the share is as before, or the servers are back
         nothing_unavailable,  ///< by the last run of the duties, or by new rules
     };
 
@@ -40,7 +40,7 @@ class Loss {
     Loss() = default;
     Loss(State state, Cause cause) : state_(state), cause_(std::move(cause)) {}
 
-    /// The two events about copies have a cause.
+    /// The two events about replicas have a cause.
     void take(Event event, const Cause& cause);
     void take(Event event) { take(event, Cause()); }
 

@@ -11,7 +11,7 @@ const std::string& Broker::service_name() const {
 
 std::string Broker::group() const {
     const auto* reported = settings.last_answer();
-    const auto usable = reported ? reported->answer->usable : UsableCopies();
+    const auto usable = reported ? reported->answer->usable : UsableReplicas();
     if (service_name().empty()) return {};
     return fmt::format("{} {} {}", service_name(), usable.watched_tiers, usable.ignored_tiers);
 }

@@ -73,7 +73,7 @@ struct Master : Process {
     ObservationHistory<Rules> rules{};
     ObservationHistory<LoadedShares> loaded{};
     ObservationHistory<UnavailableSegments> unavailable{};
-    ObservationHistory<MissingCopies> missing_copies{};
+    ObservationHistory<MissingReplicaCounts> missing_replicas{};
     ObservationHistory<LoadedSizes> sizes{};
     ObservationHistory<TimeChunks> time_chunks{};
     ObservationHistory<RuleChange> rule_change{};
@@ -325,11 +325,11 @@ inline constexpr Check<Master, UnavailableSegments> unavailable_segments{
                       "/druid/coordinator/v1/loadstatus?simple", hides_no_page),
     stored_in<&Master::unavailable>, parse_unavailable_segments};
 
-/// Never add `computeUsingClusterView`: then a tier without servers lacks no copies.
-inline constexpr Check<Master, MissingCopies> missing_copies{
+/// Never add `computeUsingClusterView`: then a tier without servers lacks no replicas.
+inline constexpr Check<Master, MissingReplicaCounts> missing_replicas{
     count_of_segments("loadstatus_full", "missing copies", "/druid/coordinator/v1/loadstatus?full",
                       hides_no_page),
-    stored_in<&Master::missing_copies>, parse_missing_copies};
+    stored_in<&Master::missing_replicas>, parse_missing_replicas};
 
 /// It reads the Coordinator's view of the servers, and needs no poll of the metadata store.
 inline constexpr Check<Master, LoadedSizes> loaded_sizes{
@@ -522,13 +522,13 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::named_leader<Role::overlord>, checks::leaders_work<Role::overlord>,
     checks::master_properties, checks::duties, checks::coordinator_servers,
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
-    checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
-    checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
-    checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
-    checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats,
-    checks::task_report, checks::job_status, checks::job_history, checks::new_connection<Master>,
-    checks::process_version<Master>, checks::process_properties<Master>, checks::overlord_config,
-    checks::compaction_config, checks::lookup_config, checks::supervisor_spec,
-    checks::changes_of_coordinator);
+    checks::unavailable_segments, checks::missing_replicas, checks::autoscaling,
+    checks::load_queues, checks::supervisor_list, checks::supervisor_status, checks::store_read,
+    checks::pending_tasks, checks::failed_workers, checks::own_failures<Master>,
+    checks::loaded_sizes, checks::rule_change, checks::task_list, checks::clock<Master>,
+    checks::time_chunks, checks::supervisor_stats, checks::task_report, checks::job_status,
+    checks::job_history, checks::new_connection<Master>, checks::process_version<Master>,
+    checks::process_properties<Master>, checks::overlord_config, checks::compaction_config,
+    checks::lookup_config, checks::supervisor_spec, checks::changes_of_coordinator);
 
 }  // namespace druidwatch::cluster

@@ -73,7 +73,7 @@ struct DutyGroup {
 BOOST_DESCRIBE_STRUCT(DutyGroup, (),
                       (name, period, last_run_end, usual_distance, paused, has_begun))
 
-/// The group that loads segments and counts their copies.
+/// The group that loads segments and counts their replicas.
 inline constexpr std::string_view duties_of_historicals = "HistoricalManagementDuties";
 
 struct Duties {

@@ -222,7 +222,7 @@ Result<BrokerSettings> parse_broker_settings(int status, std::string_view body) 
         .service = excerpt(shown.value("druid.service", "druid/broker").value_or("")),
         .watches_all = std::ranges::all_of(limits_of_watched_segments,
                                            [&](auto key) { return shown.value(key) == ""; }),
-        .usable = usable_copies_of(*properties)};
+        .usable = usable_replicas_of(*properties)};
 }
 
 Result<DruidProperties> parse_properties(int status, std::string_view body) {

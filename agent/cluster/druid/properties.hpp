@@ -9,7 +9,7 @@
 #include "base/time.hpp"
 #include "cluster/check.hpp"
 #include "cluster/data/data_answers.hpp"
-#include "cluster/data/usable_copies.hpp"
+#include "cluster/data/usable_replicas.hpp"
 
 namespace druidwatch::cluster {
 
@@ -64,7 +64,7 @@ struct BrokerSettings {
     std::string service;  ///< druid.service
     /// Whether it knows the segments of all tiers and data sources.
     bool watches_all = true;
-    UsableCopies usable{};  ///< older recordings lack it
+    UsableReplicas usable{};  ///< older recordings lack it
 
     bool operator==(const BrokerSettings&) const = default;
 };

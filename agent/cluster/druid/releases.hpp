@@ -9,7 +9,7 @@ namespace druidwatch::cluster {
 struct Release {
     /// `duties` shows when a run ends, and so whether `loadstatus?simple` and `?full` are new.
     bool shows_runs;
-    /// `loadstatus?simple` may count the segments for which the rules want no copy. Druid's pull
+    /// `loadstatus?simple` may count the segments for which the rules want no replica. Druid's pull
     /// request 16020 of March 2024 has ended that.
     bool may_count_cold_segments;
 };

@@ -16,13 +16,14 @@ std::string how_full(const std::string& tier, const TierRoom& room) {
                        std::floor(100 * room.used / room.capacity));
 }
 
-/// A server takes only one copy of a segment. The sizes of the data sources are not known, so most
-/// of them decide.
-bool would_load_lost_copies(const cluster::DataState& data, const std::string& tier, int servers) {
+/// A server takes only one replica of a segment. The sizes of the data sources are not known, so
+/// most of them decide.
+bool would_load_lost_replicas(const cluster::DataState& data, const std::string& tier,
+                              int servers) {
     int majority = 0;
     for (const auto& [name, source] : data.sources) {
-        if (const auto copies = source.most_copies_in(tier); copies > 0)
-            majority += copies < servers ? 1 : -1;
+        if (const auto replicas = source.most_replicas_in(tier); replicas > 0)
+            majority += replicas < servers ? 1 : -1;
     }
     return majority > 0;
 }
@@ -69,7 +70,8 @@ cluster::ByDruidTier<TierRoom> room_of_tiers(const cluster::DataState& data) {
     }
     for (auto& [tier, room] : tiers) {
         const auto lacking = room.used - (room.capacity - room.largest_capacity);
-        if (lacking > 0 && would_load_lost_copies(data, tier, room.servers)) room.lacking = lacking;
+        if (lacking > 0 && would_load_lost_replicas(data, tier, room.servers))
+            room.lacking = lacking;
     }
     return tiers;
 }
@@ -84,7 +86,7 @@ std::string full_tiers_of(const cluster::DataState& data,
     std::string text;
     for (const auto& tier : room_of_tiers(data)) {
         const auto needs_it = [&](const auto& source) {
-            return is_concerned(source.second) && source.second.most_copies_in(tier.first) > 0;
+            return is_concerned(source.second) && source.second.most_replicas_in(tier.first) > 0;
         };
         if (tier.second.share() >= cluster::too_full_to_load &&
             std::ranges::any_of(data.sources, needs_it))
@@ -100,14 +102,14 @@ std::string missing_tier_of(const cluster::DataState& data, const std::string& n
     const auto& source = found->second;
     for (const auto& rule : source.rules) {
         if (!cluster::names_only_missing_tiers(rule, tiers)) continue;
-        const auto& [tier, copies] = *rule.copies.begin();
+        const auto& [tier, replicas] = *rule.copies.begin();
         // The rule may match no segment. Only a run of the Coordinator's duties shows that.
         const auto& missing = source.missing_by_tier;
         if (missing && (!missing->contains(tier) || missing->at(tier) == 0)) continue;
         return fmt::format(
             " A rule of {} wants {} replica{} in the tier {}, which has no Historical. There {} "
             "{}.",
-            name, copies, copies == 1 ? "" : "s", tier,
+            name, replicas, replicas == 1 ? "" : "s", tier,
             tiers.size() == 1 ? "is only the tier" : "are only the tiers",
             enumerate_some({tiers.begin(), tiers.end()}));
     }

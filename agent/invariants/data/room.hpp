@@ -17,8 +17,8 @@ struct TierRoom {
     double capacity = 0;  ///< bytes
     std::string largest{};
     double largest_capacity = 0;
-    /// The bytes that the others lack for the copies of `largest`. 0 if each of them has these
-    /// segments already, as with two Historicals and two copies.
+    /// The bytes that the others lack for the replicas of `largest`. 0 if each of them has these
+    /// segments already, as with two Historicals and two replicas.
     double lacking = 0;
 
     double share() const { return used / capacity; }

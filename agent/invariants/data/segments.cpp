@@ -105,8 +105,8 @@ cluster::EvidenceList evidence_of_counts(const ClusterView& view, Monotonic now)
     const cluster::Epoch since_change(view.druid->data->changed_at);
     if (leader.unavailable.evidence(now, since_change))
         add_evidence(evidence, leader.node, leader.unavailable, as_text);
-    if (leader.missing_copies.evidence(now, since_change))
-        add_evidence(evidence, leader.node, leader.missing_copies, as_text);
+    if (leader.missing_replicas.evidence(now, since_change))
+        add_evidence(evidence, leader.node, leader.missing_replicas, as_text);
     return evidence;
 }
 
@@ -116,12 +116,12 @@ Verdict waits_for_run(std::string_view what, const ClusterView& view, Monotonic 
     const auto& leader = *view.druid->sole_leader(Role::coordinator, now);
     auto why = last_error(leader.node, leader.duties, now) +
                last_error(leader.node, leader.rules, now) +
-               last_error(leader.node, leader.missing_copies, now);
+               last_error(leader.node, leader.missing_replicas, now);
     if (why.empty())
         why = data.config.is_paused ? " The Coordinator is paused (pauseCoordination)."
                                     : " The Coordinator's next runs will show it.";
     return unknown(fmt::format("It is not known whether {}.{} {}", what, why,
-                               age_of_count(data.copies_counted_at, now)));
+                               age_of_count(data.replicas_counted_at, now)));
 }
 
 /// Overshadowed segments count as unavailable until the Coordinator marks them as unused. A new
@@ -129,7 +129,7 @@ Verdict waits_for_run(std::string_view what, const ClusterView& view, Monotonic 
 bool may_be_overshadowed(const ClusterView& view, Monotonic now) {
     const auto& data = *view.druid->data;
     const auto lacks_wanted_replicas = [](const DataSource& source) {
-        return source.is_stalled() && source.all_missing_copies() != 0;
+        return source.is_stalled() && source.all_missing_replicas() != 0;
     };
     if (data.has_run_lately &&
         std::ranges::none_of(data.sources | std::views::values, lacks_wanted_replicas))
@@ -141,7 +141,8 @@ bool may_be_overshadowed(const ClusterView& view, Monotonic now) {
         now - failovers.front().began.mono < (data.shows_runs() ? 15min : delay) - 2min)
         return true;
     // The agent does not know when a leader was elected that it has found at its start.
-    const bool is_ruled_out = data.shows_runs() && (data.copies_counted_at || !data.has_run_lately);
+    const bool is_ruled_out =
+        data.shows_runs() && (data.replicas_counted_at || !data.has_run_lately);
     return !is_ruled_out && now - view.started.mono < delay - 2min &&
            std::ranges::all_of(
                data.sources | std::views::values,
@@ -219,7 +220,7 @@ std::vector<std::string> still_gone(const std::set<std::string>& servers, const 
 Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
     auto gaps = gaps_of_limited_brokers(view, now);
     if (gaps.empty()) {
-        auto why = why_copies_are_unclear(*view.druid->data, limited_brokers(*view.druid));
+        auto why = why_replicas_are_unclear(*view.druid->data, limited_brokers(*view.druid));
         return why.empty() ? holds() : unknown(std::move(why));
     }
     const bool is_proved = std::ranges::any_of(gaps, &UnusableData::is_proved);
@@ -245,34 +246,35 @@ Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
         .about({sources.begin(), sources.end()});
 }
 
-bool wants_several_copies(const DataSource& source) {
+bool wants_several_replicas(const DataSource& source) {
     return source.rules.empty() || std::ranges::any_of(source.rules, [](const cluster::Rule& rule) {
                return rule.copies.size() > 1 ||
                       (!rule.copies.empty() && rule.copies.begin()->second > 1);
            });
 }
 
-/// Until the copies are counted, the agent assumes that they are as the rules want.
-bool may_have_no_copy_without(const std::set<std::string>& servers, const std::string& name,
-                              const cluster::DruidView& druid) {
+/// Until the replicas are counted, the agent assumes that they are as the rules want.
+bool may_have_no_replica_without(const std::set<std::string>& servers, const std::string& name,
+                                 const cluster::DruidView& druid) {
     const auto& data = *druid.data;
     const auto& source = data.sources.at(name);
     if (source.has_only_cold_segments()) return false;
-    if (!source.replicated_at && (source.missing_copies || !wants_several_copies(source)))
+    if (!source.replicated_at && (source.missing_replicas || !wants_several_replicas(source)))
         return true;
     const auto sizes = data.tier_sizes(source.replicated_at.value_or(Monotonic{}), servers);
-    return std::ranges::any_of(usable_rules(name, data, limited_brokers(druid)),
-                               [&](const auto& one) { return has_no_copy_left(one.rule, sizes); });
+    return std::ranges::any_of(
+        usable_rules(name, data, limited_brokers(druid)),
+        [&](const auto& one) { return has_no_replica_left(one.rule, sizes); });
 }
 
-/// How many servers may fail before a segment of this rule has no copy.
+/// How many servers may fail before a segment of this rule has no replica.
 std::optional<int> headroom_of_rule(const cluster::Rule& rule, const DataSource& source,
                                     const cluster::ByDruidTier<cluster::TierSize>& tiers) {
-    const auto left = copies_left(rule, tiers);
+    const auto left = replicas_left(rule, tiers);
     if (left <= 1) return 0;
     if (source.replicated_at || rule.action == cluster::Rule::Action::broadcast) return left - 1;
-    // Druid sums the missing copies. Of three wanted ones, the worst segment may have one or two.
-    return source.unloaded_copies.is_stalled() && left == 2 ? std::optional(0) : std::nullopt;
+    // Druid sums the missing replicas. Of three wanted ones, the worst segment may have one or two.
+    return source.unloaded_replicas.is_stalled() && left == 2 ? std::optional(0) : std::nullopt;
 }
 
 /// A headroom of 0 or less is the lowest, also if others are unknown.
@@ -344,7 +346,7 @@ Verdict segments_lost(const Facts& facts) {
     const auto exposed_by = [&](const std::set<std::string>& servers) {
         std::vector<std::string> names;
         for (const auto& [name, source] : data.sources) {
-            if (!servers.empty() && may_have_no_copy_without(servers, name, *view.druid))
+            if (!servers.empty() && may_have_no_replica_without(servers, name, *view.druid))
                 names.push_back(name);
         }
         return names.empty() ? ""
@@ -449,31 +451,31 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
     const bool is_watch_new =
         !view.druid->sole_leader(Role::coordinator, now)->coordinator_term().contains(now - 10min);
     for (const auto& [name, source] : data.sources) {
-        if (!wants_several_copies(source) || data.waits_in_filling_tiers(source)) continue;
-        shows_stall = shows_stall || source.unloaded_copies.shows_stall();
-        // One count may show a hand-off. If a second one has no fewer copies missing, an alert
+        if (!wants_several_replicas(source) || data.waits_in_filling_tiers(source)) continue;
+        shows_stall = shows_stall || source.unloaded_replicas.shows_stall();
+        // One count may show a hand-off. If a second one has no fewer replicas missing, an alert
         // from before the agent's start must go on.
-        const bool was_never_whole = source.missing_copies > 0 && !source.replicated_at;
-        is_known = is_known && source.missing_copies &&
-                   !(is_watch_new && was_never_whole && source.unloaded_copies.is_suspect());
-        if ((source.missing_copies && source.unloaded_copies.is_stalled()) ||
+        const bool was_never_whole = source.missing_replicas > 0 && !source.replicated_at;
+        is_known = is_known && source.missing_replicas &&
+                   !(is_watch_new && was_never_whole && source.unloaded_replicas.is_suspect());
+        if ((source.missing_replicas && source.unloaded_replicas.is_stalled()) ||
             (was_never_whole && !absent.empty()))
-            stalled.push_back(fmt::format("{} ({} missing)", name, *source.missing_copies));
+            stalled.push_back(fmt::format("{} ({} missing)", name, *source.missing_replicas));
     }
     if (stalled.empty())
         return is_known ? holds() : waits_for_run("all segments have their replicas", view, now);
     absent.merge(data.absent_since({}));
-    const auto lacks_copies = [](const DataSource& one) { return one.missing_copies > 0; };
+    const auto lacks_replicas = [](const DataSource& one) { return one.missing_replicas > 0; };
     auto verdict = violated(
         fmt::format("Segments of {} have fewer replicas than the rules want, and "
                     "these replicas are not loaded.{}{}",
-                    enumerate_some(stalled), full_tiers_of(data, lacks_copies),
+                    enumerate_some(stalled), full_tiers_of(data, lacks_replicas),
                     absent.empty()
-                        ? idle_servers(view, now - unloaded_copies_hold, lacks_copies)
+                        ? idle_servers(view, now - unloaded_replicas_hold, lacks_replicas)
                         : fmt::format(" Replicas were on {}.", name_servers(view, absent))),
         evidence_of_counts(view, now));
-    verdict.data_sources = names_where(data, lacks_copies);
-    if (absent.empty()) verdict.hold = shows_stall ? unloaded_copies_hold : hidden_stall_hold;
+    verdict.data_sources = names_where(data, lacks_replicas);
+    if (absent.empty()) verdict.hold = shows_stall ? unloaded_replicas_hold : hidden_stall_hold;
     return verdict;
 }
 
@@ -514,7 +516,7 @@ std::vector<DataTier> data_tiers(const Facts& facts) {
         if (gap.is_proved) holders.merge(gap.servers);
     }
     const bool is_unknown = why_count_is_stale(facts.druid(), facts.now) ||
-                            !why_copies_are_unclear(data, brokers).empty();
+                            !why_replicas_are_unclear(data, brokers).empty();
     std::vector<DataTier> tiers;
     for (const auto& [name, size] : sizes) {
         auto& tier = tiers.emplace_back(DataTier{name, size.serving, false, size.serving});

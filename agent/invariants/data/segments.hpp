@@ -5,7 +5,7 @@
 namespace druidwatch::invariants::data {
 
 /// The hold of missing replicas if no Historical is absent. An absent one gets time to restart.
-inline constexpr milliseconds unloaded_copies_hold = 4min;
+inline constexpr milliseconds unloaded_replicas_hold = 4min;
 /// The hold of waiting segments if no Historical has loaded anything for minutes.
 inline constexpr milliseconds stopped_loading_hold = 15s;
 
@@ -25,7 +25,7 @@ struct DataTier {
     std::string name;
     int serving = 0;
 
-    bool is_used = false;           ///< a rule puts copies there
+    bool is_used = false;           ///< a rule puts replicas there
     std::optional<int> headroom{};  ///< as in `Headroom`
 };
 

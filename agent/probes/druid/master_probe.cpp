@@ -300,7 +300,7 @@ net::Task<void> MasterProbe::ask_about_data(Round& round) {
     if (dependencies().counts_once) co_return co_await count_once(round);
     co_await run_if_due(checks::loaded_shares, round, cluster::count_timeout);
     co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
-    co_await run_if_due(checks::missing_copies, round, cluster::count_timeout);
+    co_await run_if_due(checks::missing_replicas, round, cluster::count_timeout);
 }
 
 net::Task<void> MasterProbe::ask_about_sizes(Round& round) {
@@ -350,15 +350,15 @@ net::Task<void> MasterProbe::ask_rule_change(Round& round) {
 }
 
 /// Monitoring systems run `check` every minute, so a healthy Coordinator gets only one count: that
-/// of the missing copies. The other two follow if that count does not prove that all is loaded.
+/// of the missing replicas. The other two follow if that count does not prove that all is loaded.
 net::Task<void> MasterProbe::count_once(Round& round) {
     auto& state = roles_.front();
     const auto term = state.own_term();
     if (dependencies().due_data_check(target()) != &checks::loaded_shares) co_return;
     co_await run(checks::load_queues, round);
-    const bool begins_with_copies = dependencies().is_last_run_current(target());
+    const bool begins_with_replicas = dependencies().is_last_run_current(target());
     auto went = co_await send(
-        begins_with_copies ? checks::missing_copies.request : checks::loaded_shares.request,
+        begins_with_replicas ? checks::missing_replicas.request : checks::loaded_shares.request,
         cluster::count_timeout);
     if (!went) co_return wait_for_proof(went.error(), *data_, round);
     has_counted_once_ = true;
@@ -366,23 +366,23 @@ net::Task<void> MasterProbe::count_once(Round& round) {
     if (reply_about_work(Form::special, *went).kind == ReplyKind::unexplained)
         work = co_await send_for_work(state, checks::loaded_shares.request, cluster::count_timeout);
     report_work(state, term, work.value_or(*went), round);
-    if (!begins_with_copies) {
+    if (!begins_with_replicas) {
         co_await report_shares(observe(*std::move(went), checks::loaded_shares.parse), round);
         co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
-        co_return co_await run_if_due(checks::missing_copies, round, cluster::count_timeout);
+        co_return co_await run_if_due(checks::missing_replicas, round, cluster::count_timeout);
     }
-    const auto copies = observe(*std::move(went), checks::missing_copies.parse);
-    if (auto implied = copies.answer ? counts_implied_by(*copies.answer) : std::nullopt) {
+    const auto replicas = observe(*std::move(went), checks::missing_replicas.parse);
+    if (auto implied = replicas.answer ? counts_implied_by(*replicas.answer) : std::nullopt) {
         report(checks::loaded_shares, round,
-               {.asked = copies.asked, .answered = copies.answered, .answer = implied->first});
+               {.asked = replicas.asked, .answered = replicas.answered, .answer = implied->first});
         report(checks::unavailable_segments, round,
-               {.asked = copies.asked, .answered = copies.answered, .answer = implied->second});
+               {.asked = replicas.asked, .answered = replicas.answered, .answer = implied->second});
     } else {
         if (auto seen = co_await ask_if_leading(checks::loaded_shares, cluster::count_timeout))
             co_await report_shares(*std::move(seen), round);
         co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
     }
-    report(checks::missing_copies, round, copies);
+    report(checks::missing_replicas, round, replicas);
 }
 
 /// While Historicals load segments, only a second count shows that the share rises.

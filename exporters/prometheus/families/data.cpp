@@ -98,7 +98,7 @@ Subject data_metrics() {
                  .help = "Missing replicas of available segments. Tiers that never had enough "
                          "Historicals do not count.",
                  .absent = before_run,
-                 .sample = per_data_source(&DataSource::missing_copies)},
+                 .sample = per_data_source(&DataSource::missing_replicas)},
                 {.name = "druid_ha_segments_counted_timestamp_seconds",
                  .unit = "seconds",
                  .labels = of_cluster,

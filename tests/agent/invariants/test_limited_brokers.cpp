@@ -8,8 +8,8 @@ using namespace cluster;
 
 namespace {
 
-UsableCopies usable_with(const boost::json::object& properties) {
-    return usable_copies_of(properties);
+UsableReplicas usable_with(const boost::json::object& properties) {
+    return usable_replicas_of(properties);
 }
 
 /// The tier hot has the priority 1, and cold has 0. The rule wants one copy in each.
@@ -43,7 +43,7 @@ TEST_CASE("each setting that limits a Broker leaves only the hot replica") {
     REQUIRE(rules.size() == 2);
     CHECK(rules.back().rule.copies == ByDruidTier<int>{{"hot", 1}});
     CHECK(rules.back().broker == broker);
-    CHECK(analysis::why_copies_are_unclear(data, {{broker, usable}}).empty());
+    CHECK(analysis::why_replicas_are_unclear(data, {{broker, usable}}).empty());
 }
 
 TEST_CASE("a Broker that leaves out a whole data source loses nothing of it") {
@@ -65,12 +65,13 @@ TEST_CASE("a setting that is not understood makes the replicas unclear") {
          {"druid.broker.select.tier", "nearest"},
          {"druid.broker.select.tier", "strict"}}));
     const auto usable = usable_with({{key, value}});
-    CHECK(analysis::why_copies_are_unclear(two_tiers(), {{broker, usable}}).contains(key));
+    CHECK(analysis::why_replicas_are_unclear(two_tiers(), {{broker, usable}}).contains(key));
 }
 
 TEST_CASE("a selector that takes only a part of a tier makes the replicas unclear") {
-    const UsableCopies usable{.priorities = {1}};
-    CHECK(analysis::why_copies_are_unclear(two_tiers(5), {{broker, usable}}).contains("tier hot"));
+    const UsableReplicas usable{.priorities = {1}};
+    CHECK(
+        analysis::why_replicas_are_unclear(two_tiers(5), {{broker, usable}}).contains("tier hot"));
 }
 
 }  // namespace test_limited_brokers

@@ -162,7 +162,7 @@ struct Seen {
             const auto health = model.health[name];
             auto& server = details.servers.emplace_back(
                 SegmentServer{label_of(name), "hot", 10, 20, health != Health::dead,
-                              CopyOnWrite(std::vector<Copy>())});
+                              CopyOnWrite(std::vector<SegmentReplica>())});
             if (health == Health::frozen) server.is_ready.reset();
             for (std::size_t id = 0; id < model.segments.size(); ++id) {
                 if (model.segments[id].contains(name)) server.copies.edit().push_back({id, 0, 0});

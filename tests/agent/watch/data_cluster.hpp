@@ -153,7 +153,7 @@ struct DataCluster {
         return {{{"_default", written_rules.empty() ? rules : written_rules}}};
     }
 
-    int copies_of(const Segment& segment, bool with_clones, const std::string& tier = {}) const {
+    int replicas_of(const Segment& segment, bool with_clones, const std::string& tier = {}) const {
         return static_cast<int>(std::ranges::count_if(segment.servers, [&](const auto& node) {
             return servers.at(node).is_listed && (tier.empty() || servers.at(node).tier == tier) &&
                    (with_clones || std::ranges::count(config.clones, node) == 0);
@@ -176,10 +176,10 @@ struct DataCluster {
                 for (const auto& [node, server] : servers) wanted[server.tier] += server.is_listed;
             }
             unavailable_.segments["events"] +=
-                (is_druid_28 || !wanted.empty()) && copies_of(segment, false) == 0;
+                (is_druid_28 || !wanted.empty()) && replicas_of(segment, false) == 0;
             for (const auto& [tier, copies] : wanted)
                 missing_.copies[tier]["events"] +=
-                    std::max(0, copies - copies_of(segment, false, tier));
+                    std::max(0, copies - replicas_of(segment, false, tier));
         }
     }
 
@@ -256,11 +256,11 @@ struct DataCluster {
         ++counts;
         if (check == &checks::unavailable_segments)
             return say(checks::unavailable_segments, leader_, unavailable_, count_takes);
-        if (check == &checks::missing_copies)
-            return say(checks::missing_copies, leader_, missing_, count_takes);
+        if (check == &checks::missing_replicas)
+            return say(checks::missing_replicas, leader_, missing_, count_takes);
         REQUIRE(check == &checks::loaded_shares);
         const auto loaded = std::ranges::count_if(
-            segments, [&](const Segment& one) { return copies_of(one, true) > 0; });
+            segments, [&](const Segment& one) { return replicas_of(one, true) > 0; });
         cluster::LoadedShares shares{.unreadable = unreadable_sources};
         if (missing_in_newer_source) shares.percent["newer"] = 100;
         if (!segments.empty())
@@ -283,7 +283,7 @@ struct DataCluster {
     seconds next_run_{};
     std::chrono::microseconds tick_{};
     cluster::UnavailableSegments unavailable_;
-    cluster::MissingCopies missing_;
+    cluster::MissingReplicaCounts missing_;
 };
 
 }  // namespace druidwatch::test

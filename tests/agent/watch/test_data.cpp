@@ -306,9 +306,9 @@ TEST_CASE("a replica on a clone does not count") {
 
 TEST_CASE("the replicas in several tiers add up") {
     const cluster::ByDruidTier<cluster::TierSize> tiers{{"hot", {2, 1}}, {"cold", {5, 0}}};
-    CHECK(copies_left(load({{"hot", 2}, {"cold", 1}}), tiers) == 2);
-    CHECK(copies_left(load({{"cold", 1}}), tiers) == 1);
-    CHECK(copies_left(load({{"without_servers", 1}}), tiers) == 0);
+    CHECK(replicas_left(load({{"hot", 2}, {"cold", 1}}), tiers) == 2);
+    CHECK(replicas_left(load({{"cold", 1}}), tiers) == 1);
+    CHECK(replicas_left(load({{"without_servers", 1}}), tiers) == 0);
 }
 
 TEST_CASE("without a permission the data is unknown, with the age of the count") {

@@ -49,7 +49,7 @@ void enrich_data(test::Scene& scene) {
     auto& data = scene.view().druid->data.edit();
     data.servers["h1:8083"] = {.tier = "hot", .bytes = 10, .max_bytes = 100};
     data.sources["events"] = {
-        .rules = {{.copies = {{"hot", 1}}}}, .unavailable = 0, .missing_copies = 0};
+        .rules = {{.copies = {{"hot", 1}}}}, .unavailable = 0, .missing_replicas = 0};
     scene.answers_as_leader("m1", cluster::Role::overlord, {.workers = 2, .usable_workers = 1});
     scene.view().druid->ingestion.edit().take(
         {.id = "events", .offsets_age = 0ms, .partitions = {{"0", "7"}}}, {"m1", {}, false}, {},

@@ -10,14 +10,15 @@ TEST_CASE("the counts of Druid 33 are read") {
     CHECK(parse_loaded_shares(200, R"({"a":66.5,"größe":100.0})") ==
           LoadedShares{{{"a", 66.5}, {"größe", 100}}});
     CHECK(parse_unavailable_segments(200, R"({"a":10})") == UnavailableSegments{{{"a", 10}}});
-    CHECK(parse_missing_copies(200, R"({"hot":{"a":20}})").value().copies.at("hot").at("a") == 20);
+    CHECK(parse_missing_replicas(200, R"({"hot":{"a":20}})").value().copies.at("hot").at("a") ==
+          20);
 }
 
 TEST_CASE("an answer that is no count is a failure, also with status 200") {
     for (const auto* body : {"No used segment found", "[]"}) {
         CHECK(!parse_loaded_shares(200, body));
         CHECK(!parse_unavailable_segments(200, body));
-        CHECK(!parse_missing_copies(200, body));
+        CHECK(!parse_missing_replicas(200, body));
         CHECK(!parse_rules(200, body));
     }
     CHECK(parse_loaded_shares(403, "").error().answer.contains("READ on the resource STATE"));
@@ -64,8 +65,8 @@ TEST_CASE("a new data source of Druid 37 has the share NaN, and is left out") {
 TEST_CASE("an entry about a data source that is not understood spoils only this data source") {
     CHECK(parse_loaded_shares(200, R"({"a":-1,"b":50})") == LoadedShares{{{"b", 50}}, {"a"}});
     CHECK(parse_unavailable_segments(200, R"({"a":"?","b":3})") == UnavailableSegments{{{"b", 3}}});
-    CHECK(parse_missing_copies(200, R"({"hot":{"a":null,"b":3}})") ==
-          MissingCopies{{{"hot", {{"b", 3}}}}, {"a"}});
+    CHECK(parse_missing_replicas(200, R"({"hot":{"a":null,"b":3}})") ==
+          MissingReplicaCounts{{{"hot", {{"b", 3}}}}, {"a"}});
     const auto rules = parse_rules(200, R"({"a":[{"type":"loadLater"}],
         "_default":[{"type":"loadForever","tieredReplicants":{"hot":2}}]})")
                            .value();

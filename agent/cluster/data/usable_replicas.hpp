@@ -9,9 +9,9 @@
 
 namespace druidwatch::cluster {
 
-/// Says which copies of segments a Broker uses. For that Broker, a segment is lost when these
-/// copies are, whatever other Historicals have. An empty list is no limit.
-struct UsableCopies {
+/// Says which replicas of segments a Broker uses. For that Broker, a segment is lost when these
+/// replicas are, whatever other Historicals have. An empty list is no limit.
+struct UsableReplicas {
     std::vector<std::string> watched_tiers{};
     std::vector<std::string> ignored_tiers{};
     std::vector<std::string> watched_data_sources{};
@@ -25,10 +25,10 @@ struct UsableCopies {
     /// leaves out.
     bool watches_tier(const std::string& tier) const;
 
-    bool is_limited() const { return *this != UsableCopies(); }
-    bool operator==(const UsableCopies&) const = default;
+    bool is_limited() const { return *this != UsableReplicas(); }
+    bool operator==(const UsableReplicas&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(UsableCopies, (),
+BOOST_DESCRIBE_STRUCT(UsableReplicas, (),
                       (watched_tiers, ignored_tiers, watched_data_sources, priorities,
                        unreadable_setting))
 
@@ -36,6 +36,6 @@ BOOST_DESCRIBE_STRUCT(UsableCopies, (),
 ///
 ///     {"druid.broker.segment.watchedTiers":"[\"hot\"]","druid.broker.select.tier":"strict",
 ///      "druid.broker.select.tier.strict.priorities":"[1,2]"}
-UsableCopies usable_copies_of(const boost::json::object& properties);
+UsableReplicas usable_replicas_of(const boost::json::object& properties);
 
 }  // namespace druidwatch::cluster

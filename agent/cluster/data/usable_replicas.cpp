@@ -1,4 +1,4 @@
-#include "cluster/data/usable_copies.hpp"
+#include "cluster/data/usable_replicas.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,7 +17,7 @@ namespace json = boost::json;
 constexpr std::string_view selector_key = "druid.broker.select.tier";
 /// These prefer some Historicals, but take any other one that has the segment. The first is the
 /// default.
-constexpr auto selectors_of_all_copies =
+constexpr auto selectors_of_all_replicas =
     std::to_array<std::string_view>({"highestPriority", "lowestPriority", "custom", "preferred"});
 
 template <class T>
@@ -34,19 +34,19 @@ std::vector<T> list_in(const std::optional<std::string>& property) {
 
 }  // namespace
 
-bool UsableCopies::watches_tier(const std::string& tier) const {
+bool UsableReplicas::watches_tier(const std::string& tier) const {
     return is_empty_or_has(watched_tiers, tier) && std::ranges::count(ignored_tiers, tier) == 0;
 }
 
-bool UsableCopies::allows(const std::string& data_source, const std::string& tier,
-                          std::optional<int> priority) const {
+bool UsableReplicas::allows(const std::string& data_source, const std::string& tier,
+                            std::optional<int> priority) const {
     return is_empty_or_has(watched_data_sources, data_source) && watches_tier(tier) &&
            (!priority || is_empty_or_has(priorities, *priority));
 }
 
-UsableCopies usable_copies_of(const json::object& properties) {
+UsableReplicas usable_replicas_of(const json::object& properties) {
     const ShownProperties shown(properties);
-    UsableCopies usable;
+    UsableReplicas usable;
     const auto read = [&]<class T>(const std::string& key, std::vector<T>& list) {
         list = list_in<T>(shown.value(key));
         if (list.empty()) usable.unreadable_setting = key;
@@ -57,10 +57,10 @@ UsableCopies usable_copies_of(const json::object& properties) {
         const auto key = std::string("druid.broker.segment.") + name;
         if (shown.value(key) != "") read(key, *list);
     }
-    const auto selector = shown.value(selector_key, selectors_of_all_copies.front()).value_or("");
+    const auto selector = shown.value(selector_key, selectors_of_all_replicas.front()).value_or("");
     if (selector == "strict" || selector == "pooled") {
         read(std::string(selector_key) + "." + selector + ".priorities", usable.priorities);
-    } else if (std::ranges::count(selectors_of_all_copies, selector) == 0) {
+    } else if (std::ranges::count(selectors_of_all_replicas, selector) == 0) {
         usable.unreadable_setting = selector_key;
     }
     return usable;
