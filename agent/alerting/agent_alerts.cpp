@@ -71,7 +71,7 @@ AlertInput certificate_expiring(const std::string& agent, const Certificates& ce
 
 AlertInput resources_exhausted(const std::string& agent, const std::optional<LocalFailure>& last,
                                Monotonic now) {
-    // Such a question is repeated after a second. A single failure must not last for the whole
+    // Such a check is repeated after a second. A single failure must not last for the whole
     // hold.
     if (!last || now - last->at.mono > 5s) return about(agent, "ResourcesExhausted", false);
     auto input = about(agent, "ResourcesExhausted", true);

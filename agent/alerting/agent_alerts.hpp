@@ -30,13 +30,13 @@ AlertInput notifications_failing(const std::string& agent,
 AlertInput certificate_expiring(const std::string& agent, const Certificates& certificates,
                                 WallTime now);
 
-/// The last time that the agent could not ask a question for a reason of its own.
+/// The last time that the agent could not run a check for a reason of its own.
 struct LocalFailure {
     std::string text;
     Instant at;
 };
 
-/// Violated while questions fail so. Their nodes are unknown meanwhile.
+/// Violated while checks fail so. Their nodes are unknown meanwhile.
 AlertInput resources_exhausted(const std::string& agent, const std::optional<LocalFailure>& last,
                                Monotonic now);
 

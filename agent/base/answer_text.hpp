@@ -17,7 +17,7 @@ std::string excerpt(std::string_view answer, std::size_t most_bytes = 120);
 /// The failure for an answer that can't be understood. The caller adds what it asked, and whom.
 Failure unreadable(std::string_view answer);
 
-/// Makes a failure of an HTTP status that does not answer the question: 401 is authentication, 403
+/// Makes a failure of an HTTP status that does not answer the request: 401 is authentication, 403
 /// is not_allowed, 429 is exhausted, 5xx is unavailable, and any other status is protocol. The
 /// caller adds what it asked, and whom.
 Failure failure_of_status(int status, std::string_view body);

@@ -8,7 +8,7 @@
 
 namespace druidwatch::cluster {
 
-/// One node's own answer to whether it leads, or whether it is the writable primary. A question
+/// One node's own answer to whether it leads, or whether it is the writable primary. A request
 /// that got no answer is no claim. But if a master has led and now refuses connections, that counts
 /// as a denial.
 struct Claim {

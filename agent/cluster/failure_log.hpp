@@ -9,7 +9,7 @@
 
 namespace druidwatch::cluster {
 
-/// How often one question failed for one reason, between `first` and `last`.
+/// How often one check failed for one reason, between `first` and `last`.
 struct FailurePeriod {
     Reason reason;
     Instant first;
@@ -17,7 +17,7 @@ struct FailurePeriod {
     std::uint32_t times = 1;
 };
 
-/// Remembers the failures of one question in the last hour. A period begins with a failure and
+/// Remembers the failures of one check in the last hour. A period begins with a failure and
 /// takes all failures for the same reason in the next five minutes. When the log is full, it drops
 /// the oldest period.
 class FailureLog {

@@ -12,7 +12,7 @@
 
 namespace druidwatch::cluster {
 
-/// Remembers the last observations of one question to one target, as many as a proof needs. A copy
+/// Remembers the last observations of one check to one target, as many as a proof needs. A copy
 /// shares the observations, because a snapshot copies every history.
 template <class T>
 class ObservationHistory {
@@ -20,7 +20,7 @@ class ObservationHistory {
     static constexpr std::uint8_t depth = 6;
 
     ObservationHistory() = default;
-    /// `interval` is the usual time between two answers, `timeout` the deadline of one question.
+    /// `interval` is the usual time between two answers, `timeout` the deadline of one check.
     /// Both decide when an observation is too old to be evidence.
     explicit ObservationHistory(milliseconds interval, milliseconds timeout = 2s) {
         configure(interval, timeout, depth);
@@ -54,7 +54,7 @@ class ObservationHistory {
             past().observations, [](const Kept& kept) -> const Observation<T>& { return *kept; });
     }
 
-    /// The newest observation, whatever its age; nullptr if the question was never asked.
+    /// The newest observation, whatever its age; nullptr if the check has never run.
     const Observation<T>* newest() const {
         return past_ ? past_->observations.front().get() : nullptr;
     }
@@ -67,13 +67,13 @@ class ObservationHistory {
         return now <= stale_at() && epoch.contains(*newest()) ? newest() : nullptr;
     }
 
-    /// The newest answer; nullptr if it does not count any more, or if the question failed since.
+    /// The newest answer; nullptr if it does not count any more, or if the check failed since.
     const T* current(Monotonic now, Epoch epoch = {}) const {
         const auto* observation = evidence(now, epoch);
         return observation && observation->answer ? &*observation->answer : nullptr;
     }
 
-    /// The newest failure; nullptr if it is too old to be evidence, or if the question was answered
+    /// The newest failure; nullptr if it is too old to be evidence, or if the check was answered
     /// since.
     const Failure* failure(Monotonic now) const {
         const auto* observation = evidence(now);

@@ -26,8 +26,8 @@ struct PeerObservation {
 };
 
 /// Tells whether a peer reaches a node that this agent does not reach. `add` takes each fast
-/// question that the agent asks the node. The agent does not reach the node if a question was
-/// refused or got no answer, and no other question got one. If the node only closes the connection,
+/// check of the node. The agent does not reach the node if a check was
+/// refused or got no answer, and no other check got one. If the node only closes the connection,
 /// that is an answer, too.
 class Unreached {
   public:

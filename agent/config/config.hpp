@@ -15,7 +15,7 @@
 
 namespace druidwatch::config {
 
-/// How often a question is asked: every `interval` while all is well, every `fast` once
+/// How often a check runs: every `interval` while all is well, every `fast` once
 /// something looks wrong.
 struct PollInterval {
     milliseconds interval;
@@ -30,7 +30,7 @@ struct Poll {
     PollInterval zookeeper_session{2s, 500ms};
     PollInterval zookeeper_member{10s, 1s};
     PollInterval database{2s, 250ms};
-    /// Each question is a new session, and a login costs both sides CPU time. With one
+    /// Each check is a new session, and a login costs both sides CPU time. With one
     /// every 2 s, logins by SCRAM took half of the CPU time of the agent.
     PollInterval database_endpoint{5s, 250ms};
     PollInterval master{1s, 250ms};
@@ -77,7 +77,7 @@ struct Poll {
     /// The list of Druid's processes, if ZooKeeper does not tell it.
     PollInterval processes{30s, 5s};
     /// Which Broker answers through a balancer. Many balancers take the Brokers in turn. If nobody
-    /// else uses Druid, each such question is the 18th or 19th request of the agent, because it
+    /// else uses Druid, each such check is the 18th or 19th request of the agent, because it
     /// also asks for the readiness and sends queries. With a fixed even distance, always the same
     /// one of two Brokers would answer.
     PollInterval answered_by{16s, 16s};

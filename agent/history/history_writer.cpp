@@ -17,7 +17,7 @@ constexpr milliseconds first_retry{1s};
 constexpr milliseconds longest_retry{15s};
 /// If one call takes longer, the disk hangs.
 constexpr milliseconds hanging_after{10s};
-constexpr std::size_t questions_at_once = 16;
+constexpr std::size_t lookups_at_once = 16;
 
 net::Backoff new_backoff() { return {first_retry, longest_retry}; }
 
@@ -27,7 +27,7 @@ net::Backoff new_backoff() { return {first_retry, longest_retry}; }
 /// leaves it behind.
 struct HistoryWriter::State {
     using Answer = std::optional<Found>;
-    struct Question {
+    struct Lookup {
         std::function<Answer(HistoryDatabase&, WallTime now)> read;
         std::promise<Answer> answer;
     };
@@ -45,7 +45,7 @@ struct HistoryWriter::State {
     Backlog backlog;
     std::optional<Documents> remembered;
     std::uint64_t stored_edition = 0;
-    std::deque<Question> questions;
+    std::deque<Lookup> lookups;
     HistoryStatus status;
     std::optional<Instant> busy_since;  ///< set while the thread uses the disk
     bool reported_hanging = false;
@@ -64,7 +64,7 @@ struct HistoryWriter::State {
 
     void run(std::promise<void> has_tried_to_read);
     /// Lets the thread read, and waits for its answer.
-    Answer ask(Question question, milliseconds wait);
+    Answer ask(Lookup lookup, milliseconds wait);
 
   private:
     /// Runs work that may block. Releases the lock for that time.
@@ -73,7 +73,7 @@ struct HistoryWriter::State {
     void read(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
     void write(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
     void answer(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
-    /// Writes what is left and records the end of the run. Answers the open questions with nothing.
+    /// Writes what is left and records the end of the run. Answers the open lookups with nothing.
     void write_rest(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
 
     net::Backoff backoff_ = new_backoff();
@@ -107,7 +107,7 @@ void HistoryWriter::State::run(std::promise<void> has_tried_to_read) {
             read(lock, keeper);
         } else if (!backlog.empty() && now >= write_at_) {
             write(lock, keeper);
-        } else if (!questions.empty()) {
+        } else if (!lookups.empty()) {
             answer(lock, keeper);
         } else if (now >= std::max(tidy_at_, write_at_)) {
             const bool more =
@@ -143,10 +143,10 @@ void HistoryWriter::State::write(std::unique_lock<std::mutex>& lock, HistoryData
 }
 
 void HistoryWriter::State::answer(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper) {
-    auto question = std::move(questions.front());
-    questions.pop_front();
-    question.answer.set_value(
-        run_without_lock(lock, keeper, [&](WallTime now) { return question.read(keeper, now); }));
+    auto lookup = std::move(lookups.front());
+    lookups.pop_front();
+    lookup.answer.set_value(
+        run_without_lock(lock, keeper, [&](WallTime now) { return lookup.read(keeper, now); }));
 }
 
 void HistoryWriter::State::write_rest(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper) {
@@ -159,8 +159,8 @@ void HistoryWriter::State::write_rest(std::unique_lock<std::mutex>& lock, Histor
         });
         if (!done || !more) break;
     }
-    for (auto& question : questions) question.answer.set_value({});
-    questions.clear();
+    for (auto& lookup : lookups) lookup.answer.set_value({});
+    lookups.clear();
 }
 
 HistoryWriter::HistoryWriter(HistorySettings settings, Clock clock, os::Log log)
@@ -243,12 +243,12 @@ std::optional<HistoryStatus> HistoryWriter::status() const {
     return status;
 }
 
-HistoryWriter::State::Answer HistoryWriter::State::ask(Question question, milliseconds wait) {
-    auto result = question.answer.get_future();
+HistoryWriter::State::Answer HistoryWriter::State::ask(Lookup lookup, milliseconds wait) {
+    auto result = lookup.answer.get_future();
     {
         const std::lock_guard lock(mutex);
-        if (!settings.storage || !status.ok || questions.size() >= questions_at_once) return {};
-        questions.push_back(std::move(question));
+        if (!settings.storage || !status.ok || lookups.size() >= lookups_at_once) return {};
+        lookups.push_back(std::move(lookup));
         work_to_do.notify_all();
     }
     return result.wait_for(wait) == std::future_status::ready ? result.get() : Answer();

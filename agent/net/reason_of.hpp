@@ -15,7 +15,7 @@ Reason reason_of_errno(int error);
 /// The same for an error of Asio or of its TLS.
 Reason reason_of(const boost::system::error_code& error);
 
-/// Returns "timed out after 2 s". `allowed` is the time from the beginning of the question to its
+/// Returns "timed out after 2 s". `allowed` is the time from the beginning of the request to its
 /// deadline.
 std::string timeout_text(std::chrono::nanoseconds allowed);
 

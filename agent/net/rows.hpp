@@ -8,7 +8,7 @@
 
 namespace druidwatch::net {
 
-/// The most bytes that a database may answer to one question. The agent's statements need about a
+/// The most bytes that a database may answer to one request. The agent's statements need about a
 /// hundredth of it. libpq has no limit of its own: it takes rows as long as the server sends them.
 constexpr std::size_t largest_rows = 256 * 1024;
 

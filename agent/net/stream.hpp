@@ -38,7 +38,7 @@ class Stream {
     /// `tls` is null for plain TCP. It is read only during this call.
     static Task<Result<Stream>> connect(Loop& loop, Endpoint endpoint, const TlsFiles* tls,
                                         Monotonic deadline, std::string attempted,
-                                        os::DescriptorUse use = os::DescriptorUse::question);
+                                        os::DescriptorUse use = os::DescriptorUse::request);
 
     /// Begins TLS on a connection without it. The certificate must be for the host of `server`.
     Task<Result<void>> start_tls(TlsFiles files, Endpoint server, Monotonic deadline);

@@ -8,8 +8,8 @@ namespace druidwatch::os {
 enum class DescriptorUse {
     alert,  ///< Alertmanagers, the heartbeat and peers
     page,
-    question,
-    kept,   ///< stays open between two questions
+    request,
+    kept,   ///< stays open between two requests
     spare,  ///< a second one that stays open to the same process
 };
 

@@ -9,7 +9,7 @@
 
 namespace druidwatch::probes {
 
-/// Says when a question is due. Its rounds are one interval apart. Each target begins them at
+/// Says when a check is due. Its rounds are one interval apart. Each target begins them at
 /// another moment (its phase), so that thousands of targets are not asked at once. The first round
 /// comes soon, even if the interval is long. If a round was due while the one before still ran, it
 /// counts as missed and is not asked later.

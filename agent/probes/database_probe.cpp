@@ -99,7 +99,7 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
         close_detector_.failed();
         if (kind_ == Kind::login) poller_.ask_again_within(5s);
     }
-    // If a question failed but the session goes on, the login did not fail.
+    // If a check failed but the session goes on, the login did not fail.
     if (connected()) {
         logins_->succeeded(login_);
         has_password_worked_ = true;

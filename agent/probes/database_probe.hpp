@@ -14,7 +14,7 @@ class DatabaseProbe : public Probe {
   public:
     enum class Kind {
         node,      ///< it keeps its session: if this ends, the server may be gone
-        endpoint,  ///< each question has a new session, because only that shows where it leads now
+        endpoint,  ///< each check has a new session, because only that shows where it leads now
         login,     ///< the same at a node, to see whether it accepts new sessions
     };
 
@@ -30,7 +30,7 @@ class DatabaseProbe : public Probe {
     /// the agent's user only by its stream, and a proxy may learn it from a server that is back.
     void retry_password() { password_retry_at_ = loop().in(10s); }
 
-    /// Opens a new session for the next question, at most twice a minute. A Service of Kubernetes
+    /// Opens a new session for the next check, at most twice a minute. A Service of Kubernetes
     /// may lead to another server than when the session began, and a server that shuts down waits
     /// for the end of the old session.
     void reconnect_soon() { wants_new_session_ = loop().now().mono >= reconnected_at_ + 30s; }
@@ -61,7 +61,7 @@ class DatabaseProbe : public Probe {
                   std::string counted_login = {});
 
     /// Connects if there is no session, or goes on with a login that the server has not answered.
-    /// Sets `asked` to the time when the question itself begins.
+    /// Sets `asked` to the time when the check itself begins.
     virtual net::Task<Result<cluster::DatabaseState>> read_state(Instant& asked,
                                                                  Monotonic until) = 0;
     virtual bool connected() const = 0;

@@ -9,7 +9,7 @@
 
 namespace druidwatch::probes {
 
-/// One time that a question is asked.
+/// One run of a check.
 struct Round {
     cluster::Trigger trigger = cluster::Trigger::poll;
     /// This process could not listen, so an answer may have come without being heard.
@@ -18,7 +18,7 @@ struct Round {
     bool has_failed = false;  ///< a failure was reported
 };
 
-/// Asks one question again and again: waits until it is due or `ask_now` is called, asks, and
+/// Runs one check again and again: waits until it is due or `ask_now` is called, asks, and
 /// begins again. Only one round runs at a time. Between two rounds it has no coroutine, because
 /// thousands of waiting coroutines need much memory.
 class Poller {

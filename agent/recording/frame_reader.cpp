@@ -89,7 +89,7 @@ std::variant<Beginning, Frame> FrameReader::begin(const json::object& line) {
         throw Refusal(fmt::format("its format is {}: use a newer release of druidwatch", format));
     }
     clusters_.clear();
-    questions_ = 0;
+    checks_ = 0;
     config::Problems problems("the recorded configuration");
     auto config = config::parse_leniently(text_of(line.at("config")), problems);
     if (!config) throw Refusal(to_string(problems.sorted().front()));
@@ -186,7 +186,7 @@ void FrameReader::read_answers(const json::object& keys, const std::string& name
     const auto at = frame.at;
     auto& all = clusters_[name].series;
     if (const auto* names = keys.if_contains("questions")) {
-        require_at_most(questions_ += names->as_array().size(), limits_.questions, "questions");
+        require_at_most(checks_ += names->as_array().size(), limits_.checks, "checks");
         for (const auto& one : names->as_array())
             all.push_back({find_check(text_of(one.at(0)), text_of(one.at(2))),
                            read_json<std::string>(one.at(1))});

@@ -28,7 +28,7 @@ namespace druidwatch::recording {
 //      "at":10000000,"wall":1766494156000000,"config":"clusters: ...","alerts":["..."]}
 //
 // Each further line has the inputs of some seconds. The times in `inputs` and
-// `answers` are counted from `at`. The numbers in an answer are: the question, when it was first
+// `answers` are counted from `at`. The numbers in an answer are: the check, when it was first
 // answered, how long that took, how often it was answered the same, and when last.
 //
 //     {"at":20000000,"wall":1766494166000000,"clusters":{"production":{
@@ -134,8 +134,8 @@ class FrameReader {
     ReadLimits limits_;
     Checksums checksums_;
     bool has_begun_ = false;
-    std::size_t questions_ = 0;  ///< in this file
-    std::size_t answers_ = 0;    ///< in this line
+    std::size_t checks_ = 0;   ///< in this file
+    std::size_t answers_ = 0;  ///< in this line
     Monotonic started_;
     std::map<std::string, Cluster> clusters_;
 };

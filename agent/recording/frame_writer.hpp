@@ -17,7 +17,7 @@ namespace druidwatch::recording {
 /// Writes the agent's inputs as lines of JSON; frame_reader.hpp shows them. It does no I/O.
 class FrameWriter {
   public:
-    /// Returns the first line of a file. After it, the last answer to each question is written once
+    /// Returns the first line of a file. After it, the last answer to each check is written once
     /// more, so that each file can be read alone.
     std::string begin_file(const watch::Snapshot& snapshot);
 

@@ -227,7 +227,7 @@ std::expected<watch::SnapshotPtr, std::string> snapshot_at(const std::string& fo
     const auto lines = lines_of(files_between(*files, at, at));
     // The running agent does this, beside its work.
     constexpr ReadLimits limits{
-        .line_bytes = 4 << 20, .values = 250'000, .answers = 100'000, .questions = 12'000};
+        .line_bytes = 4 << 20, .values = 250'000, .answers = 100'000, .checks = 12'000};
     Replay replay({});
     replay.show_only(at);
     const auto played = play(lines, at, replay, limits, stop);

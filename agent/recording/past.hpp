@@ -16,7 +16,7 @@
 #include "recording/recording_folder.hpp"
 #include "recording/replay.hpp"
 
-// Answers questions about the past by replaying a recording.
+// Answers requests about the past by replaying a recording.
 
 namespace druidwatch::recording {
 

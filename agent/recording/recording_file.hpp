@@ -13,7 +13,7 @@ struct ReadLimits {
     std::size_t line_bytes = 60 << 20;
     std::size_t values = 2'000'000;   ///< of JSON, in a line
     std::size_t answers = 1'000'000;  ///< in a line
-    std::size_t questions = 200'000;  ///< checks of all nodes, in a file
+    std::size_t checks = 200'000;     ///< checks of all nodes, in a file
 };
 
 /// Returns whether to go on.

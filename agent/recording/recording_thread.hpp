@@ -16,7 +16,7 @@ namespace druidwatch::recording {
 
 /// Keeps on disk what the agent received, so that a person can later see what was known at any
 /// moment, and why an alert fired or did not fire. It has threads of its own, so it can't delay a
-/// question. If the disk is full or broken, only the recording stops. It tries again, and the log
+/// check. If the disk is full or broken, only the recording stops. It tries again, and the log
 /// says so once.
 class RecordingThread {
   public:

@@ -166,9 +166,9 @@ Result<Drops> parse_drops(int status, std::string_view body) {
 
 void Segments::index(const std::vector<SegmentServer>& servers, const Drops& drops) {
     for (std::uint32_t i = 0; i < servers.size(); ++i) {
-        if (!servers[i].copies) continue;
+        if (!servers[i].replicas) continue;
         const auto dropped = drops.find(servers[i].name);
-        for (const auto& replica : *servers[i].copies) {
+        for (const auto& replica : *servers[i].replicas) {
             if (dropped == drops.end() || !dropped->second.contains(replica.id))
                 lasting.push_back({replica.id, replica.source, i});
         }

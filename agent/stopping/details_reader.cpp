@@ -287,7 +287,7 @@ net::Task<void> DetailsReader::read_segments(ListBudget& budget) {
         !co_await ask_leader(Role::coordinator, checks::missing_replicas.request,
                              checks::missing_replicas.parse, segments.missing, error))
         co_return;
-    const auto is_unread = [](const SegmentServer& server) { return !server.copies; };
+    const auto is_unread = [](const SegmentServer& server) { return !server.replicas; };
     for (int round = 0; round < tries && std::ranges::any_of(details_.servers, is_unread);
          ++round) {
         for (auto& server : details_.servers | std::views::filter(is_unread)) {
@@ -322,7 +322,7 @@ net::Task<bool> DetailsReader::renew_servers() {
     for (auto& server : details_.servers) {
         const auto old = std::ranges::find(before, server.name, &SegmentServer::name);
         if (old != before.end() && old->bytes == server.bytes)
-            server.copies = std::move(old->copies);
+            server.replicas = std::move(old->replicas);
     }
     co_return true;
 }
@@ -341,7 +341,7 @@ net::Task<bool> DetailsReader::read_list(SegmentServer& server, Segments& segmen
     } else if (!went->response) {
         error = to_string(went->response.error());
     } else if (auto replicas = std::move(*parser).finish(segments.sources)) {
-        server.copies = CopyOnWrite(*std::move(replicas));
+        server.replicas = CopyOnWrite(*std::move(replicas));
     } else if (went->response->status != 404) {  // else it has just left
         error = fmt::format("HTTP {} without the list of {}", went->response->status, server.name);
     }

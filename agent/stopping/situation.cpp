@@ -148,7 +148,7 @@ const HistoricalsNow& Situation::historicals(const Details& details) {
     NodeNames listed;
     for (const auto& server : details.servers) {
         listed.add(server.name);
-        known.servers.push_back({server.is_ready.value_or(false) && server.copies &&
+        known.servers.push_back({server.is_ready.value_or(false) && server.replicas &&
                                  !failing_queries().contains(server.name) &&
                                  !leaving.contains(server.name) &&
                                  !is_in_unready_pod(facts.view, details, server.name)});

@@ -114,7 +114,7 @@ std::map<Fate, Counts> fates_of(const Stop& stop, const std::vector<Standing>& s
     std::map<Fate, Counts> fates;
     for (std::size_t i = 0; i < servers.size(); ++i) {
         if (servers[i] != Standing::stops) continue;
-        for (const auto& replica : *details.servers[i].copies) {
+        for (const auto& replica : *details.servers[i].replicas) {
             if (!usable.allows(segments.sources[replica.source], details.servers[i].tier,
                                details.servers[i].priority))
                 continue;
@@ -145,7 +145,7 @@ bool are_own_segments_known(const Stop& stop, const std::vector<Standing>& serve
     const auto& known = stop.situation.historicals(stop.details);
     for (std::size_t i = 0; i < servers.size(); ++i) {
         if (servers[i] == Standing::stops &&
-            (!stop.details.servers[i].copies || known.servers[i].do_brokers_know_more))
+            (!stop.details.servers[i].replicas || known.servers[i].do_brokers_know_more))
             return false;
     }
     return std::ranges::all_of(known.unlisted, [&](const cluster::Historical* node) {

@@ -16,12 +16,12 @@ constexpr milliseconds published_within{50};
 // alert.
 constexpr std::uint64_t published_after_evaluations = 40;
 
-// Thousands of first questions at the same moment would wait for each other, and each needs memory
+// Thousands of first checks at the same moment would wait for each other, and each needs memory
 // meanwhile. So a thousand clusters start within 20 s.
 constexpr std::size_t started_together = 10;
 constexpr milliseconds starts_apart{200};
 
-/// Over how much time the first questions are spread. If thousands of nodes were asked everything
+/// Over how much time the first checks are spread. If thousands of nodes were asked everything
 /// in the first second, many answers would come too late.
 milliseconds first_rounds_within(const Settings& settings) {
     constexpr milliseconds of_a_cluster{10};

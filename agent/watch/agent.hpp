@@ -58,7 +58,7 @@ struct Listeners {
 /// Use it in the loop's thread only.
 class Agent {
   public:
-    /// If no question was answered or failed for this time, the agent itself does not work. Then it
+    /// If no check was answered or failed for this time, the agent itself does not work. Then it
     /// sends no heartbeat, and its Watchdog ends.
     static constexpr milliseconds lifeless_after = 1min;
 

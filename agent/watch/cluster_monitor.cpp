@@ -278,10 +278,10 @@ void ClusterMonitor::log(const std::vector<Change>& changes) const {
 
 void ClusterMonitor::log_failure(const probes::ProbeReport& report) const {
     if (!report.failure || !shared_.loop.log().writes(os::LogLevel::debug)) return;
-    shared_.loop.log().debug("a question failed",
+    shared_.loop.log().debug("a check failed",
                              {{"cluster", name()},
                               {"node", std::string(report.target)},
-                              {"question", fmt::format("{} {}", report.tier, report.check)},
+                              {"check", fmt::format("{} {}", report.tier, report.check)},
                               {"reason", std::string(name_of(*report.failure))},
                               {"error", masked(report.error)}});
 }

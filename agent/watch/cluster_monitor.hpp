@@ -33,7 +33,7 @@ class ClusterMonitor {
         net::HttpClient& http;
         probes::Gates& gates;
         SettingsPtr settings;
-        /// Over how much time the first questions after a start are spread.
+        /// Over how much time the first checks after a start are spread.
         milliseconds first_rounds_within;
         std::function<void(const probes::ProbeReport&)> count;
         /// Called after each evaluation.
@@ -41,7 +41,7 @@ class ClusterMonitor {
         InputEvents* recorded;  ///< gets every input; nullptr if nothing is recorded
     };
 
-    /// `cluster` must belong to the settings. Its first questions come after `starts`.
+    /// `cluster` must belong to the settings. Its first checks come after `starts`.
     ClusterMonitor(const config::Cluster& cluster, Dependencies shared, Instant starts);
     ClusterMonitor(const ClusterMonitor&) = delete;
     ClusterMonitor& operator=(const ClusterMonitor&) = delete;

@@ -88,10 +88,10 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
                 return leader ? due_check_of_sizes(*known->view().druid, *leader, loop.now().mono)
                               : nullptr;
             },
-        .due_arrival_questions =
+        .due_arrival_requests =
             [known, &loop] {
                 const auto& view = known->view();
-                return due_arrival_questions(*view.druid, view.started.wall, loop.now().wall);
+                return due_arrival_requests(*view.druid, view.started.wall, loop.now().wall);
             },
         .had_workers = [known] { return known->view().druid->had_workers; },
         .has_lost_primary = [known,
@@ -99,7 +99,7 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
         .next_supervisors =
             is_probe ? nullptr : std::function([known, &loop](const std::string& last_asked) {
                 if (known->view().has_lost_primary(loop.now().mono))
-                    return std::vector<cluster::IngestionState::Question>();
+                    return std::vector<cluster::IngestionState::Request>();
                 const auto& druid = *known->view().druid;
                 const auto sources = druid.data->sources | std::views::keys;
                 return druid.ingestion->next_round(last_asked, druid.names_in_file,

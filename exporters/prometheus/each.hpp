@@ -130,7 +130,7 @@ auto per_process(Processes cluster::DruidView::* processes, Rule rule) {
         });
 }
 
-/// The answer to a yes-or-no question; nullopt if it is too old to be evidence.
+/// The answer to a yes-or-no check; nullopt if it is too old to be evidence.
 inline std::optional<bool> said(const cluster::ObservationHistory<bool>& history, Monotonic now) {
     const auto* answer = history.current(now);
     return answer ? std::optional(*answer) : std::nullopt;

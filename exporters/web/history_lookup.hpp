@@ -11,11 +11,11 @@
 
 namespace druidwatch::exporters {
 
-/// Answers questions to the history. It has a thread of its own, so that a slow
+/// Runs lookups in the history. It has a thread of its own, so that a slow
 /// disk does not delay a scrape.
 class HistoryLookup {
   public:
-    using Question = std::function<Response(const history::HistoryWriter&)>;
+    using Lookup = std::function<Response(const history::HistoryWriter&)>;
 
     static constexpr std::size_t at_once = 16;
 
@@ -25,25 +25,25 @@ class HistoryLookup {
     HistoryLookup(const HistoryLookup&) = delete;
     HistoryLookup& operator=(const HistoryLookup&) = delete;
 
-    /// Whether another question may be asked now.
+    /// Whether another lookup may begin now.
     bool has_room() const { return under_way_ < at_once; }
 
     /// Must be called on the web server's thread, and only if `has_room`.
-    boost::asio::awaitable<Response> ask(Question question);
+    boost::asio::awaitable<Response> ask(Lookup lookup);
 
-    /// Waits for the question that is being answered. Call it while the server's loop still exists,
+    /// Waits for the lookup that is running. Call it while the server's loop still exists,
     /// because those who wait are destroyed here. Ask nothing after this.
     void stop();
 
   private:
-    boost::asio::awaitable<Response> look_up(Question question);
+    boost::asio::awaitable<Response> look_up(Lookup lookup);
 
     std::shared_ptr<const history::HistoryWriter> archive_;
     std::size_t under_way_ = 0;                       ///< used only on the web server's thread
-    std::optional<boost::asio::thread_pool> thread_;  ///< made for the first question
+    std::optional<boost::asio::thread_pool> thread_;  ///< made for the first lookup
 };
 
-/// Answers later, with what `question` returns on the look-up's thread.
-Response from_history(const Context& context, HistoryLookup::Question question);
+/// Answers later, with what `lookup` returns on the look-up's thread.
+Response from_history(const Context& context, HistoryLookup::Lookup lookup);
 
 }  // namespace druidwatch::exporters

@@ -33,7 +33,7 @@ class RecordingLookup {
     /// Tells whether the client has left. Then the search for its answer ends.
     using HasLeft = std::function<bool()>;
 
-    /// Whether another moment may be looked up now. The questions below must be asked on the web
+    /// Whether another moment may be looked up now. The functions below must be called on the web
     /// server's thread.
     bool has_room() const {
         return under_way_ < at_once && !(is_downloaded() && download_bytes_ > 8 << 20);

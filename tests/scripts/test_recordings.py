@@ -93,7 +93,7 @@ class OtherFiles(unittest.TestCase):
             return self.text + json.dumps({**json.loads(self.text.splitlines()[-1]), "clusters": {"production": keys}}).encode()
 
         self.assert_refused({"limit of 1000000 answers": with_line(answers=[[0, -10**7, 700, 10**7, -1000]]),
-                             "limit of 200000 questions": with_line(questions=[0] * 200_001),
+                             "limit of 200000 checks": with_line(questions=[0] * 200_001),
                              "limit of 2000000 values": b"[" + b"0," * 10**7,
                              "limit of 60 MiB": gzip.compress(bytes(1 << 20)) * 1000,
                              "10000 empty lines": gzip.compress(b"\n" * (1 << 20)) * 1000,

@@ -55,7 +55,7 @@ class Heartbeat {
     Heartbeat(const Heartbeat&) = delete;
     Heartbeat& operator=(const Heartbeat&) = delete;
 
-    /// Tells that the agent works: its loop runs, and lately a question was answered or failed.
+    /// Tells that the agent works: its loop runs, and lately a check was answered or failed.
     void report_working();
 
     HeartbeatStatus status() const;

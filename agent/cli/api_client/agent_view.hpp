@@ -114,10 +114,10 @@ struct ApiUnknown {
     std::string text;  ///< what is missing, and what to do about it
 };
 
-/// A question that a server refuses for a reason that a person can remove.
+/// A check that a server refuses for a reason that a person can remove.
 struct ApiRefusal {
     std::string node;
-    std::string question;
+    std::string check;
     std::string said;
     std::string remedy;
 };

@@ -59,7 +59,7 @@ struct Options {
     std::optional<std::string> cluster_name{};
     invariants::Severity severity = invariants::Severity::warning;  ///< for `test-alert`
     bool is_largest = false;                                        ///< its message
-    std::string stop_query{};  ///< the question of `ok-to-stop`, as the API takes it
+    std::string stop_query{};  ///< the request of `ok-to-stop`, as the API takes it
     /// The path and query of the API by which `maintenance` changes a window; empty: it lists them.
     std::string window_change{};
     rolling::Settings roll{};

@@ -24,7 +24,7 @@ int tell(const NagiosResult& result) {
 
 int check(const Options& given) {
     auto options = given;
-    // The search and the questions each get one half.
+    // The search and the checks each get one half.
     if (options.timeout && !options.address.empty()) *options.timeout /= 2;
     ClusterAccess access(options);
     const auto startup = prepare(options, &access);

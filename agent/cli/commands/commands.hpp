@@ -9,7 +9,7 @@ namespace druidwatch::cli {
 /// Runs the agent until SIGTERM or SIGINT. Exit status: 0, or 1 if it could not start.
 int run(const Options& options);
 
-/// Asks every question once and prints the result for Nagios on standard output. Exit status: 0 ok,
+/// Runs every check once and prints the result for Nagios on standard output. Exit status: 0 ok,
 /// 1 warning, 2 critical, 3 something could not be checked.
 int check(const Options& options);
 

@@ -14,7 +14,7 @@
 namespace druidwatch::cli {
 namespace {
 
-constexpr milliseconds pause_between_questions{250};
+constexpr milliseconds pause_between_requests{250};
 
 std::optional<boost::json::array> read_incidents(std::string_view document) {
     try {
@@ -54,7 +54,7 @@ net::Task<void> run_drill(net::Loop& loop, AgentApi& agent, std::optional<Drill>
         fmt::format("{} watches: break something now, repair it, and wait. Ctrl-C ends the drill.",
                     first->agent));
     while (!drill->over()) {
-        co_await loop.wheel().sleep_until(loop.in(pause_between_questions));
+        co_await loop.wheel().sleep_until(loop.in(pause_between_requests));
         co_await look_again(agent, *drill, from);
         for (const auto& line : drill->take_news()) print_message(line);
     }

@@ -13,7 +13,7 @@ namespace druidwatch::cli {
 
 namespace {
 
-/// Says what Alertmanager does with the alert. A proxy may not allow this question.
+/// Says what Alertmanager does with the alert. A proxy may not allow this request.
 ///
 ///     [{"receivers":[{"name":"warning"}],"status":{"state":"active", ...}, ...}]
 std::string describe_route(const Result<net::HttpResponse>& response) {

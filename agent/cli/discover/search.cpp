@@ -20,15 +20,15 @@
 namespace druidwatch::cli::discovering {
 namespace {
 
-constexpr milliseconds question{3s};
+constexpr milliseconds request_timeout{3s};
 constexpr milliseconds session_timeout{6s};
 constexpr milliseconds whole_tree{15s};
 constexpr std::size_t conf_limit = 64 * 1024;
 constexpr std::string_view config_path = "/zookeeper/config";
 constexpr std::string_view by_zookeeper = "curator";
 
-/// Only a process with this role answers this question.
-struct RoleQuestion {
+/// Only a process with this role answers this request.
+struct RoleRequest {
     std::string_view role;
     cluster::CheckRequest request;
     Result<bool> (*parse)(int, std::string_view);
@@ -36,7 +36,7 @@ struct RoleQuestion {
 
 constexpr auto is_leading_coordinator =
     cluster::checks::is_leader<cluster::Role::coordinator>.request;
-constexpr RoleQuestion role_questions[] = {
+constexpr RoleRequest role_requests[] = {
     {"COORDINATOR", is_leading_coordinator, cluster::parse_is_leader},
     {"OVERLORD", cluster::checks::is_leader<cluster::Role::overlord>.request,
      cluster::parse_is_leader},
@@ -95,7 +95,7 @@ class Search {
         co_return health.has_value();
     }
 
-    /// A Router passes the questions for other roles on, so it must be recognised first.
+    /// A Router passes the requests for other roles on, so it must be recognised first.
     net::Task<void> ask_roles(std::string url) {
         const auto brokers = co_await ask(url, cluster::checks::router_brokers.request,
                                           cluster::parse_router_brokers);
@@ -109,7 +109,7 @@ class Search {
         if (brokers.error().http_status == 0 ||
             watch::is_matter_of_settings(brokers.error().reason))
             co_return;  // it may be a Router
-        for (const auto& [role, request, parse] : role_questions) {
+        for (const auto& [role, request, parse] : role_requests) {
             if (co_await ask(url, request, parse)) found_.first_roles.emplace_back(role);
         }
     }
@@ -182,8 +182,8 @@ class Search {
         std::vector<Obstacle> why;
         for (const auto& endpoint : members) {
             const probes::zookeeper::Member member{.endpoint = endpoint};
-            auto said = co_await probes::zookeeper::send_command(loop_, member, "conf",
-                                                                 loop_.in(question), conf_limit);
+            auto said = co_await probes::zookeeper::send_command(
+                loop_, member, "conf", loop_.in(request_timeout), conf_limit);
             auto seen = probes::zookeeper::observe(std::move(said), probes::zookeeper::parse_conf);
             if (seen.answer) {
                 found_.reaches_zookeeper = true;
@@ -210,7 +210,8 @@ class Search {
     /// Reads /zookeeper/config. False if no session can be opened. The answer of `conf` is
     /// preferred, because it has the client ports.
     net::Task<bool> read_config(net::ZooKeeperSession& session) {
-        auto node = co_await session.get(std::string(config_path), false, loop_.in(question));
+        auto node =
+            co_await session.get(std::string(config_path), false, loop_.in(request_timeout));
         if (!node) {
             note_failure(node.error(), "start with another member, or with a master's URL");
             co_return false;
@@ -298,7 +299,7 @@ class Search {
     net::Task<Result<T>> ask(std::string url, cluster::CheckRequest what,
                              Result<T> (*read)(int, std::string_view)) {
         const auto gate = gates_.of(url);
-        auto seen = co_await gate->ask(caller_, what, read, question);
+        auto seen = co_await gate->ask(caller_, what, read, request_timeout);
         co_return std::move(seen.answer);
     }
 

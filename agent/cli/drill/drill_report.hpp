@@ -60,7 +60,7 @@ struct DrillReport {
     std::vector<std::string> before;
     bool calm = false;               ///< at the end, only what was wrong before is wrong
     std::size_t unanswered = 0;      ///< how often the agent did not answer
-    bool agent_is_silent = false;    ///< it did not answer the last question
+    bool agent_is_silent = false;    ///< it did not answer the last request
     boost::json::array incidents{};  ///< as in /api/v1/incidents
 };
 

@@ -81,9 +81,9 @@ json::object json_of(const ApiCluster& cluster) {
             json::object{{"tier", tier}, {"name", name}, {"node", node}, {"text", text}});
     }
     json::array refused;
-    for (const auto& [node, question, said, remedy] : cluster.refusals) {
-        refused.push_back(json::object{
-            {"node", node}, {"question", question}, {"said", said}, {"remedy", remedy}});
+    for (const auto& [node, check, said, remedy] : cluster.refusals) {
+        refused.push_back(
+            json::object{{"node", node}, {"question", check}, {"said", said}, {"remedy", remedy}});
     }
     json::array supervisors;
     for (const auto& one : cluster.supervisors)

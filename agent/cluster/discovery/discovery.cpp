@@ -22,16 +22,16 @@ bool was_asked(const Node& node) {
 }
 
 /// Whether there is no answer now, but there may be one soon. If the last answer is too old, the
-/// agent itself had no time to ask. A slow name server makes a question fail as `unreachable`.
-bool may_only_be_slow(const ObservationHistory<bool>& question, Monotonic now) {
-    const auto* newest = question.newest();
+/// agent itself had no time to ask. A slow name server makes a check fail as `unreachable`.
+bool may_only_be_slow(const ObservationHistory<bool>& check, Monotonic now) {
+    const auto* newest = check.newest();
     if (!newest) return false;
     if (newest->answer) {
-        return !question.current(now) && now < newest->answered.mono + slow_for;
+        return !check.current(now) && now < newest->answered.mono + slow_for;
     }
     const auto reason = newest->answer.error().reason;
     return (reason == Reason::timed_out || reason == Reason::unreachable) &&
-           now < *question.failing_since() + slow_for;
+           now < *check.failing_since() + slow_for;
 }
 template <class Node>
 ListedNode alias_of(const Node& node, std::vector<std::string> leads_to) {
@@ -245,7 +245,7 @@ class Search {
     }
 
     /// Gives each master the roles that it announces, whatever the configuration says. If a master
-    /// does not have a role, it may forward questions about this role to another master, so its
+    /// does not have a role, it may forward checks about this role to another master, so its
     /// answers do not count. If the announcements are not complete, no role is taken away.
     void find_changed_roles() {
         for (const auto& master : view_.masters) {

@@ -16,7 +16,7 @@ inline constexpr milliseconds forgotten_after = 10min;
 /// over. If it lost the role at once, the agent would not see this failover.
 inline constexpr milliseconds role_forgotten_after = 1min;
 
-/// If the questions to a node time out, or its name can't be looked up, the node or the name server
+/// If the checks to a node time out, or its name can't be looked up, the node or the name server
 /// may only be slow. The agent waits for so long before it decides which addresses lead to the same
 /// process.
 inline constexpr milliseconds slow_for = 10s;

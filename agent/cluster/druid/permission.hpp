@@ -6,9 +6,9 @@
 
 namespace druidwatch::cluster {
 
-/// The right that a question needs if Druid uses druid-basic-security. In Druid 37.0.0 `isLeader`
+/// The right that a request needs if Druid uses druid-basic-security. In Druid 37.0.0 `isLeader`
 /// and `/status/health` need no login, `/status/properties` needs READ on CONFIG, and most other
-/// questions need READ on STATE.
+/// requests need READ on STATE.
 enum class Permission {
     none,         ///< everybody gets the answer
     user,         ///< any known user gets the answer
@@ -17,7 +17,7 @@ enum class Permission {
     config_read,  ///< READ on the resource CONFIG
 };
 
-/// Makes a failure of a status that does not answer the question. If Druid refused us, the failure
+/// Makes a failure of a status that does not answer the request. If Druid refused us, the failure
 /// says what is missing: `authentication` (401, or a redirect of a proxy) or `not_allowed` (403).
 /// The caller adds what it asked, and whom.
 Failure failure_of_answer(int status, std::string_view body, Permission needed);

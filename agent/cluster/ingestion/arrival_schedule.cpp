@@ -18,7 +18,7 @@ enum class Urgency { named_job, named_history, job, first_history, next_history 
 struct Ranked {
     Urgency urgency;
     WallTime due_since;
-    ArrivalQuestion question;
+    ArrivalRequest request;
 };
 
 const Arrival& arrival_of(const DruidView& druid, const std::string& data_source) {
@@ -60,17 +60,17 @@ Ranked next_history(const DruidView& druid, const std::string& name, WallTime st
     const auto& arrival = arrival_of(druid, name);
     const auto read_at = arrival.history_read_at;
     // A job that was open at the last reading is in `open_jobs`, or was created shortly before.
-    const ArrivalQuestion question{
+    const ArrivalRequest request{
         .data_source = name,
         .created_since = arrival.is_followed && read_at ? *read_at - 1h : now - oldest_success};
     if ((!read_at && is_named(druid, name)) || is_lateness_unproved(druid, name, started, now))
-        return {Urgency::named_history, read_at.value_or(WallTime()), question};
+        return {Urgency::named_history, read_at.value_or(WallTime()), request};
     if (!read_at)
         return {arrival.is_followed ? Urgency::next_history : Urgency::first_history,
-                std::min(started, now), question};
+                std::min(started, now), request};
     const bool is_late = arrival.is_followed && late_since(druid, name, now);
     return {Urgency::next_history,
-            *read_at + (is_late ? late_history_read_every : history_read_every), question};
+            *read_at + (is_late ? late_history_read_every : history_read_every), request};
 }
 
 }  // namespace
@@ -83,8 +83,8 @@ bool is_lateness_unproved(const DruidView& druid, const std::string& data_source
     return since && arrival_of(druid, data_source).history_read_at < needed;
 }
 
-std::vector<ArrivalQuestion> due_arrival_questions(const DruidView& druid, WallTime started,
-                                                   WallTime now) {
+std::vector<ArrivalRequest> due_arrival_requests(const DruidView& druid, WallTime started,
+                                                 WallTime now) {
     if (!druid.arrivals->has_list_near(now)) return {};
     std::vector<Ranked> due;
     for (const auto& [id, job] : druid.arrivals->open_jobs) {
@@ -98,10 +98,10 @@ std::vector<ArrivalQuestion> due_arrival_questions(const DruidView& druid, WallT
             due.push_back(std::move(next));
     }
     std::ranges::sort(due, {}, [](const Ranked& one) {
-        return std::tie(one.urgency, one.due_since, one.question.data_source, one.question.job);
+        return std::tie(one.urgency, one.due_since, one.request.data_source, one.request.job);
     });
-    const auto questions = due | std::views::transform(&Ranked::question);
-    return {questions.begin(), questions.end()};
+    const auto requests = due | std::views::transform(&Ranked::request);
+    return {requests.begin(), requests.end()};
 }
 
 }  // namespace druidwatch::cluster

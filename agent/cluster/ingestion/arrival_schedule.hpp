@@ -6,7 +6,7 @@
 namespace druidwatch::cluster {
 
 /// The status of one job, or else the history of a data source.
-struct ArrivalQuestion {
+struct ArrivalRequest {
     std::string data_source;
     std::string job{};
     WallTime created_since{};  ///< for a history: older tasks have nothing new
@@ -17,8 +17,8 @@ struct ArrivalQuestion {
 bool is_lateness_unproved(const DruidView& druid, const std::string& data_source, WallTime started,
                           WallTime now);
 
-/// All questions that are due, the most urgent one first. `started`: when the agent started.
-std::vector<ArrivalQuestion> due_arrival_questions(const DruidView& druid, WallTime started,
-                                                   WallTime now);
+/// All requests that are due, the most urgent one first. `started`: when the agent started.
+std::vector<ArrivalRequest> due_arrival_requests(const DruidView& druid, WallTime started,
+                                                 WallTime now);
 
 }  // namespace druidwatch::cluster

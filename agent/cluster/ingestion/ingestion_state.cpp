@@ -238,9 +238,9 @@ std::vector<std::string> IngestionState::due_guesses(const std::vector<std::stri
 }
 
 /// The table of tasks may be large, so a round reads it only once.
-void IngestionState::ask_for_one_error(std::vector<Question>& round, Monotonic now) const {
-    const auto due_since = [&](const Question& question) {
-        const auto& one = supervisors.at(question.id);
+void IngestionState::ask_for_one_error(std::vector<Request>& round, Monotonic now) const {
+    const auto due_since = [&](const Request& due) {
+        const auto& one = supervisors.at(due.id);
         if (!is_error_due(one, now)) return Monotonic::max();
         return one.task_error ? one.task_error->asked : Monotonic::min();
     };
@@ -249,11 +249,11 @@ void IngestionState::ask_for_one_error(std::vector<Question>& round, Monotonic n
         first->failed_task = supervisors.at(first->id).publishing->failed_task();
 }
 
-std::vector<IngestionState::Question> IngestionState::next_round(
+std::vector<IngestionState::Request> IngestionState::next_round(
     const std::string& last_asked, const std::vector<std::string>& named,
     const std::vector<std::string>& data_sources, Monotonic now) const {
-    std::vector<Question> round;
-    std::vector<Question> in_turn;
+    std::vector<Request> round;
+    std::vector<Request> in_turn;
     for (const auto& [id, one] : supervisors) {
         const bool is_newly_lost = one.loss && !one.loss->was_history_asked;
         // The queries of a named supervisor need the name of its data source.
@@ -266,7 +266,7 @@ std::vector<IngestionState::Question> IngestionState::next_round(
         }
     }
     std::ranges::rotate_copy(in_turn,
-                             std::ranges::upper_bound(in_turn, last_asked, {}, &Question::id),
+                             std::ranges::upper_bound(in_turn, last_asked, {}, &Request::id),
                              std::back_inserter(round));
     round.resize(std::min(round.size(), most_in_a_round));
     ask_for_one_error(round, now);

@@ -81,10 +81,10 @@ class IngestionState {
         bool has_authorizer;
     };
 
-    struct Question {
+    struct Request {
         std::string id;
         bool wants_history = false;  ///< if the supervisor is absent
-        bool is_in_turn = false;     ///< the next round goes on after the last such question
+        bool is_in_turn = false;     ///< the next round goes on after the last such request
         /// The task whose error is wanted; an empty text for the newest one that has ended.
         std::optional<std::string> failed_task{};
         bool wants_spec = false;
@@ -109,10 +109,10 @@ class IngestionState {
 
     /// Whom to ask in the next round. It goes on after `last_asked`. `named`: the names in the
     /// file. `data_sources`: all of the cluster, because most supervisors have such a name.
-    std::vector<Question> next_round(const std::string& last_asked,
-                                     const std::vector<std::string>& named,
-                                     const std::vector<std::string>& data_sources,
-                                     Monotonic now) const;
+    std::vector<Request> next_round(const std::string& last_asked,
+                                    const std::vector<std::string>& named,
+                                    const std::vector<std::string>& data_sources,
+                                    Monotonic now) const;
     bool is_first_round_over() const;
     /// Whether the next report of the supervisor should have come long ago.
     bool is_overdue(const Supervisor& supervisor, Monotonic now) const;
@@ -132,7 +132,7 @@ class IngestionState {
                        std::span<const config::DataLimits> entries, Monotonic now);
     std::vector<std::string> due_guesses(const std::vector<std::string>& data_sources,
                                          Monotonic now) const;
-    void ask_for_one_error(std::vector<Question>& round, Monotonic now) const;
+    void ask_for_one_error(std::vector<Request>& round, Monotonic now) const;
 
     std::optional<Monotonic> reported_at_;
     std::size_t reports_ = 0;

@@ -370,7 +370,7 @@ Task<Result<Stream>> HttpClient::Impl::connect(PendingRequest& pending,
     for (;;) {
         const auto begun = loop_.now().mono;
         auto stream = co_await Stream::connect(
-            loop_, hop, nullptr, until, {}, std::min(limits_.kept_as, os::DescriptorUse::question));
+            loop_, hop, nullptr, until, {}, std::min(limits_.kept_as, os::DescriptorUse::request));
         if (stream) usual = std::chrono::round<milliseconds>(loop_.now().mono - begun);
         const bool is_silent = !stream && stream.error().reason == Reason::timed_out;
         if (!is_silent || until == pending.deadline) co_return stream;

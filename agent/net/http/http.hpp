@@ -32,7 +32,7 @@ struct HttpRequest {
     std::size_t max_body{64 * 1024};   ///< bytes
     bool new_connection{false};        ///< uses a new connection and closes it afterwards
     std::shared_ptr<const HttpCredentials> credentials;
-    /// A regular question to Druid. With plain credentials, it takes a `LeanConnection` instead of
+    /// A regular request to Druid. With plain credentials, it takes a `LeanConnection` instead of
     /// libcurl.
     bool is_poll = false;
     /// A poll is sent without a token if that takes long. But a command has no next poll.

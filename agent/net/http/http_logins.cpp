@@ -14,7 +14,7 @@ Task<Result<HttpResponse>> HttpLogins::send(HttpRequest request, Send send_one) 
 }
 
 /// Without a token, the request is sent all the same. A dead server must still be noticed, and
-/// Druid answers some questions to everybody.
+/// Druid answers some requests without a login.
 Task<Result<HttpResponse>> HttpLogins::send_with_token(HttpRequest request, const Send& send_one) {
     const auto given = request.credentials;
     const auto server = endpoint_of_url(request.url);

@@ -79,7 +79,7 @@ Token make_token(const KerberosLogin& login, const std::string& host) {
 
 }  // namespace
 
-/// Makes one token at a time, and repeats an error for ever longer. Otherwise each question would
+/// Makes one token at a time, and repeats an error for ever longer. Otherwise each request would
 /// ask the KDC, which may lock the account.
 class KerberosTokens::Tickets {
   public:

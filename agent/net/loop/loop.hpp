@@ -77,7 +77,7 @@ class Loop {
     /// Tries again to start the helper threads that the system has refused. False if it still does.
     bool start_waiting_work() { return background_.start_thread() && look_ups_.start_thread(); }
 
-    /// Whether a question failed because of this process: it lacked a resource, or had no time to
+    /// Whether a check failed because of this process: it lacked a resource, or had no time to
     /// listen for the answer.
     bool may_have_missed(const Failure& failure, Monotonic asked, Monotonic ended) const;
 

@@ -9,7 +9,7 @@ namespace druidwatch::net {
 
 /// Records when this process could not read answers in the last minute: it got no CPU time, was
 /// stopped, or was busy. It recognises this by timers that ran late, and `JobQueue` adds the times
-/// in which answers were left unread. If a question timed out in such a time, the server may be
+/// in which answers were left unread. If a check timed out in such a time, the server may be
 /// healthy.
 class TimerDelays {
   public:

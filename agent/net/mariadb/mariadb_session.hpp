@@ -117,8 +117,8 @@ class MariadbConnection::Impl : public std::enable_shared_from_this<Impl> {
     std::string attempted_;
     Monotonic begun_;
     Monotonic deadline_;
-    std::size_t received_ = 0;  // bytes that could be read since the last question
-    std::size_t read_ = 0;      // bytes of rows since the last question
+    std::size_t received_ = 0;  // bytes that could be read since the last request
+    std::size_t read_ = 0;      // bytes of rows since the last request
     bool established_ = false;
     bool busy_ = false;
     bool used_by_helper_thread_ = false;  // a helper thread uses the session

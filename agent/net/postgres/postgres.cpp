@@ -108,7 +108,7 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     std::string attempted_;
     Monotonic begun_;
     Monotonic deadline_;
-    std::size_t received_ = 0;  // bytes that could be read since the last question
+    std::size_t received_ = 0;  // bytes that could be read since the last request
     bool busy_ = false;
     bool is_direct_ = false;
     std::vector<std::size_t> prepared_;  // the hashes of the statements, which are their names

@@ -151,20 +151,20 @@ Task<int> ZooKeeperHandle::turn() {
     co_return zookeeper_process(handle_, turn->events);
 }
 
-Reply ZooKeeperHandle::request(Question question, const std::string& path, bool watch) {
+Reply ZooKeeperHandle::request(Operation operation, const std::string& path, bool watch) {
     auto reply = std::make_shared<ZooKeeperReply>();
     auto share = std::make_unique<Reply>(reply);
     const watcher_fn watcher = watch ? &ZooKeeperHandle::watch_fired : nullptr;
     int code = ZSYSTEMERROR;
-    switch (question) {
-        case Question::children:
+    switch (operation) {
+        case Operation::children:
             code = zoo_awget_children(handle_, path.c_str(), watcher, nullptr, on_children,
                                       share.get());
             break;
-        case Question::data:
+        case Operation::data:
             code = zoo_awget(handle_, path.c_str(), watcher, nullptr, on_data, share.get());
             break;
-        case Question::exists:
+        case Operation::exists:
             code = zoo_awexists(handle_, path.c_str(), watcher, nullptr, on_exists, share.get());
             break;
     }

@@ -35,7 +35,7 @@ struct ZooKeeperReply {
 /// client does all its work inside `turn`.
 class ZooKeeperHandle {
   public:
-    enum class Question { children, data, exists };
+    enum class Operation { children, data, exists };
 
     /// What the client reported in the last turn: the state of the session, or the path of a watch
     /// that fired.
@@ -63,7 +63,8 @@ class ZooKeeperHandle {
 
     std::vector<ClientNotice> take_notices() { return std::exchange(notices_, {}); }
 
-    std::shared_ptr<ZooKeeperReply> request(Question question, const std::string& path, bool watch);
+    std::shared_ptr<ZooKeeperReply> request(Operation operation, const std::string& path,
+                                            bool watch);
 
     /// Ends the wait in `turn`.
     void interrupt();

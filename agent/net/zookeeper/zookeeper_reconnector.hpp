@@ -61,9 +61,9 @@ class ZooKeeperReconnector {
     Task<void> until_connected(Monotonic deadline);
 
     /// Call it only while the session is connected.
-    std::shared_ptr<ZooKeeperReply> request(ZooKeeperHandle::Question question,
+    std::shared_ptr<ZooKeeperReply> request(ZooKeeperHandle::Operation operation,
                                             const std::string& path, bool watch) {
-        return handle_->request(question, path, watch);
+        return handle_->request(operation, path, watch);
     }
 
     /// Makes a failure of the code of a reply. If the server refused the login, this also ends the

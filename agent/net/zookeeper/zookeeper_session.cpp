@@ -8,11 +8,11 @@
 namespace druidwatch::net {
 namespace {
 
-using Question = ZooKeeperHandle::Question;
+using Operation = ZooKeeperHandle::Operation;
 using ReconnectorPtr = std::shared_ptr<ZooKeeperReconnector>;
 using Answer = Result<std::shared_ptr<ZooKeeperReply>>;
 
-Task<Answer> ask(ReconnectorPtr reconnector, Question question, std::string path, bool watch,
+Task<Answer> ask(ReconnectorPtr reconnector, Operation operation, std::string path, bool watch,
                  Monotonic deadline) {
     auto& loop = reconnector->loop();
     const auto begun = loop.now().mono;
@@ -26,7 +26,7 @@ Task<Answer> ask(ReconnectorPtr reconnector, Question question, std::string path
         co_return std::unexpected(reconnector->failure(
             Reason::timed_out, attempted, "no session after " + human(loop.now().mono - begun)));
     }
-    auto reply = reconnector->request(question, path, watch);
+    auto reply = reconnector->request(operation, path, watch);
     const Timer timer(loop.wheel(), deadline, [reply] { reply->waiter.wake(); });
     co_await reply->waiter.wait();
     if (!reply->arrived) {
@@ -40,12 +40,12 @@ Task<Answer> ask(ReconnectorPtr reconnector, Question question, std::string path
 // If the node of a read does not exist, ZooKeeper sets no watch. Then this function calls `exists`,
 // which sets a watch for the creation of the node. If the node was created between the two
 // requests, it reads again.
-Task<Answer> ask_or_await_creation(ReconnectorPtr reconnector, Question question, std::string path,
-                                   bool watch, Monotonic deadline) {
+Task<Answer> ask_or_await_creation(ReconnectorPtr reconnector, Operation operation,
+                                   std::string path, bool watch, Monotonic deadline) {
     for (;;) {
-        auto reply = co_await ask(reconnector, question, path, watch, deadline);
+        auto reply = co_await ask(reconnector, operation, path, watch, deadline);
         if (!reply || !watch || (*reply)->code != ZNONODE) co_return std::move(reply);
-        auto exists = co_await ask(reconnector, Question::exists, path, true, deadline);
+        auto exists = co_await ask(reconnector, Operation::exists, path, true, deadline);
         if (!exists || (*exists)->code == ZNONODE) co_return std::move(exists);
     }
 }
@@ -63,7 +63,7 @@ ZooKeeperSession::~ZooKeeperSession() { reconnector_->end(); }
 
 Task<Result<std::optional<std::vector<std::string>>>> ZooKeeperSession::children(
     std::string path, bool watch, Monotonic deadline) {
-    auto reply = co_await ask_or_await_creation(reconnector_, Question::children, std::move(path),
+    auto reply = co_await ask_or_await_creation(reconnector_, Operation::children, std::move(path),
                                                 watch, deadline);
     if (!reply) co_return std::unexpected(std::move(reply.error()));
     std::optional<std::vector<std::string>> names;
@@ -73,7 +73,7 @@ Task<Result<std::optional<std::vector<std::string>>>> ZooKeeperSession::children
 
 Task<Result<std::optional<NodeData>>> ZooKeeperSession::get(std::string path, bool watch,
                                                             Monotonic deadline) {
-    auto reply = co_await ask_or_await_creation(reconnector_, Question::data, std::move(path),
+    auto reply = co_await ask_or_await_creation(reconnector_, Operation::data, std::move(path),
                                                 watch, deadline);
     if (!reply) co_return std::unexpected(std::move(reply.error()));
     std::optional<NodeData> node;

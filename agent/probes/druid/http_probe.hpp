@@ -24,14 +24,14 @@ struct Dependencies {
     /// The same by `cluster::due_check_of_sizes`.
     std::function<const cluster::CheckInfo*(const std::string& node)> due_check_of_sizes =
         [](const auto&) { return nullptr; };
-    /// See `cluster::due_arrival_questions`.
-    std::function<std::vector<cluster::ArrivalQuestion>()> due_arrival_questions = [] {
-        return std::vector<cluster::ArrivalQuestion>();
+    /// See `cluster::due_arrival_requests`.
+    std::function<std::vector<cluster::ArrivalRequest>()> due_arrival_requests = [] {
+        return std::vector<cluster::ArrivalRequest>();
     };
     std::function<bool()> had_workers = [] { return false; };
     std::function<bool()> has_lost_primary = [] { return false; };
     /// See `IngestionState::next_round`. Empty: no supervisor is asked.
-    std::function<std::vector<cluster::IngestionState::Question>(const std::string& last_asked)>
+    std::function<std::vector<cluster::IngestionState::Request>(const std::string& last_asked)>
         next_supervisors{};
     bool lists_processes = false;        ///< the leading Coordinator is asked for them
     bool lists_through_routers = false;  ///< so are the Routers, while the agent reaches no leader

@@ -118,7 +118,7 @@ net::Task<void> MasterProbe::ask_properties(Round& round) {
 }
 
 net::Task<void> MasterProbe::run_blocking_round(Round& round) {
-    // The first question may close the gate for the others. So each round begins with another one.
+    // The first check may close the gate for the others. So each round begins with another one.
     const auto first = blocking_rounds_++;
     const auto count = 2 * roles_.size();
     for (auto turn = first; turn < first + count; ++turn) {

@@ -6,8 +6,8 @@
 
 namespace druidwatch::probes::druid {
 
-/// Says when to ask a question earlier than its long interval: after a restart of the process,
-/// because the answer may have changed, and some time after the question failed.
+/// Says when to run a check earlier than its long interval: after a restart of the process,
+/// because the answer may have changed, and some time after the check failed.
 class EarlyRepeat {
   public:
     static constexpr milliseconds retry{10s};
@@ -18,7 +18,7 @@ class EarlyRepeat {
     /// `settled`: there was an answer, or a failure that does not change if we ask again.
     void asked(bool settled, Monotonic now) { next_ = settled ? Monotonic::max() : now + retry; }
 
-    /// Call it when the process answers any question. Returns true once for each reason to ask.
+    /// Call it when the process answers any check. Returns true once for each reason to ask.
     bool take_due(Monotonic now) {
         if (now < next_) return false;
         next_ = Monotonic::max();
@@ -130,8 +130,8 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> ask_about_arrivals(Round& round);
     /// These two return false if the Overlord has given no usable answer.
     net::Task<bool> ask_job_status(const std::string& job, Round& round);
-    net::Task<bool> ask_job_history(const cluster::ArrivalQuestion& question, Round& round);
-    /// As `ask_leading_overlord`. Also sets `next_arrival_question_` by what the answer has cost.
+    net::Task<bool> ask_job_history(const cluster::ArrivalRequest& due, Round& round);
+    /// As `ask_leading_overlord`. Also sets `next_arrival_request_` by what the answer has cost.
     net::Task<std::optional<HttpExchange>> ask_about_jobs(const cluster::CheckInfo& check,
                                                           std::string end_of_path);
     net::Task<void> ask_task_runner(Round& round);
@@ -146,7 +146,7 @@ class MasterProbe final : public HttpProbe {
     net::Task<std::vector<std::string>> guess_supervisors();
     net::Task<void> ask_supervisors(Round& round);
     /// Returns false if the round must end, because the Overlord has not answered.
-    net::Task<bool> ask_supervisor(const cluster::IngestionState::Question& question, Round& round);
+    net::Task<bool> ask_supervisor(const cluster::IngestionState::Request& due, Round& round);
     net::Task<void> ask_row_stats(Round& round);
 
     std::vector<RoleState> roles_;  ///< the Coordinator's first
@@ -171,8 +171,8 @@ class MasterProbe final : public HttpProbe {
     cluster::WorkerNames worker_names_;
     Monotonic next_list_of_tasks_{};
     std::vector<std::string> groups_in_pods_;
-    Monotonic next_arrival_question_ = Monotonic::min();
-    std::map<std::string, Monotonic> failed_arrival_questions_;  ///< by job or data source: when
+    Monotonic next_arrival_request_ = Monotonic::min();
+    std::map<std::string, Monotonic> failed_arrival_requests_;  ///< by job or data source: when
     Monotonic next_look_at_pods_{};
     std::map<const ChangeCheck*, Monotonic> next_settings_;  ///< when each may be asked again
     bool wants_guesses_ = true;  ///< once in each round, because the list may have megabytes

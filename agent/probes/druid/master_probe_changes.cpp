@@ -1,4 +1,4 @@
-// The questions of `MasterProbe` about the settings that people change.
+// The checks of `MasterProbe` about the settings that people change.
 
 #include "base/answer_text.hpp"
 #include "base/text.hpp"

@@ -1,4 +1,4 @@
-// The question of `MasterProbe` whether a leader reaches the metadata store.
+// The check of `MasterProbe` whether a leader reaches the metadata store.
 
 #include "probes/druid/master_probe.hpp"
 

@@ -1,4 +1,4 @@
-// The questions of `MasterProbe` about supervisors.
+// The requests of `MasterProbe` about supervisors.
 
 #include <fmt/format.h>
 
@@ -58,8 +58,8 @@ net::Task<void> MasterProbe::ask_supervisors(Round& round) {
     report(checks::supervisor_list, round, std::move(list));
     wants_guesses_ = true;
     if (!is_answered) co_return;
-    for (const auto& question : dependencies().next_supervisors(last_supervisor_)) {
-        if (!co_await ask_supervisor(question, round)) co_return;
+    for (const auto& due : dependencies().next_supervisors(last_supervisor_)) {
+        if (!co_await ask_supervisor(due, round)) co_return;
     }
     // A command ends before a second answer could show what is new.
     if (!dependencies().caller.is_command && may_read_store()) co_await ask_row_stats(round);
@@ -82,35 +82,34 @@ net::Task<void> MasterProbe::ask_row_stats(Round& round) {
     }
 }
 
-net::Task<bool> MasterProbe::ask_supervisor(const cluster::IngestionState::Question& question,
+net::Task<bool> MasterProbe::ask_supervisor(const cluster::IngestionState::Request& due,
                                             Round& round) {
     const auto& check = checks::supervisor_status;
-    auto path = path_of_supervisor(question.id, "/status");
+    auto path = path_of_supervisor(due.id, "/status");
     auto what = check.request;
     what.path = path;
     auto went = co_await ask_leading_overlord(what);
     if (!went) co_return false;
-    if (question.is_in_turn) last_supervisor_ = question.id;
+    if (due.is_in_turn) last_supervisor_ = due.id;
     const bool has_response = went->response.has_value();
     auto seen = observe(*std::move(went), check.parse);
-    if (seen.answer) seen.answer->id = question.id;
-    if (question.wants_history && seen.answer &&
-        seen.answer->kind == SupervisorReport::Kind::absent) {
-        what.path = path = path_of_supervisor(question.id, "/history");
+    if (seen.answer) seen.answer->id = due.id;
+    if (due.wants_history && seen.answer && seen.answer->kind == SupervisorReport::Kind::absent) {
+        what.path = path = path_of_supervisor(due.id, "/history");
         const auto history = co_await ask_leading_overlord(what);
         if (history && history->response &&
             cluster::was_terminated(history->response->status, history->response->body))
             seen.answer->kind = SupervisorReport::Kind::terminated;
     }
     const bool is_stream = seen.answer && seen.answer->kind == SupervisorReport::Kind::stream;
-    if (question.wants_spec && is_stream) {
-        const auto spec = co_await read_from_overlord(path_of_supervisor(question.id));
+    if (due.wants_spec && is_stream) {
+        const auto spec = co_await read_from_overlord(path_of_supervisor(due.id));
         seen.answer->is_bounded = cluster::has_bounds(spec);
     }
-    if (question.failed_task && is_stream) {
-        const auto tasks = co_await read_from_overlord(
-            path_of_error(*question.failed_task, seen.answer->data_source));
-        seen.answer->task_error = cluster::error_of_task(tasks, question.id);
+    if (due.failed_task && is_stream) {
+        const auto tasks =
+            co_await read_from_overlord(path_of_error(*due.failed_task, seen.answer->data_source));
+        seen.answer->task_error = cluster::error_of_task(tasks, due.id);
     }
     report(check, round, std::move(seen));
     co_return has_response;

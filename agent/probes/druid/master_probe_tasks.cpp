@@ -1,4 +1,4 @@
-// The questions of `MasterProbe` about tasks.
+// The requests of `MasterProbe` about tasks.
 
 #include <set>
 

@@ -129,22 +129,22 @@ net::Task<void> EnsembleProbe::ask_config(Round& round) {
     report(checks::config_node, round, std::move(seen), cluster::ZooKeeperView::node);
 }
 
-/// After a start or a reload, a question may be due before the session is open. That is no failure
-/// of the ensemble. Returns true if the question is postponed: it is asked when the session is
+/// After a start or a reload, a check may be due before the session is open. That is no failure
+/// of the ensemble. Returns true if the check is postponed: it runs when the session is
 /// open, or when the timeout for that has passed.
-bool EnsembleProbe::postpone_until_first_session(Poller& question) {
+bool EnsembleProbe::postpone_until_first_session(Poller& check) {
     const auto now = loop().now().mono;
     if (now >= first_session_due_) return false;
-    question.ask_again_within(std::chrono::ceil<milliseconds>(first_session_due_ - now));
+    check.ask_again_within(std::chrono::ceil<milliseconds>(first_session_due_ - now));
     return true;
 }
 
 /// Asks again soon after a failure, with two exceptions. If a person must correct something, asking
 /// again does not help. And if there is no session, a new session asks everything anyway.
-void EnsembleProbe::retry_after(const Failure& failure, Poller& question) {
+void EnsembleProbe::retry_after(const Failure& failure, Poller& check) {
     const bool for_a_person =
         failure.reason == Reason::not_allowed || failure.reason == Reason::authentication;
-    if (!for_a_person && session_->connected_member()) question.ask_again_within(Poller::retry);
+    if (!for_a_person && session_->connected_member()) check.ask_again_within(Poller::retry);
 }
 
 Result<std::string> EnsembleProbe::member_read_from() {

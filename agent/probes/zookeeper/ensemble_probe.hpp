@@ -40,8 +40,8 @@ class EnsembleProbe final : public Probe {
     Failure not_connected() const;
     Failure moved_away() const;
     void choose_members();
-    bool postpone_until_first_session(Poller& question);
-    void retry_after(const Failure& failure, Poller& question);
+    bool postpone_until_first_session(Poller& check);
+    void retry_after(const Failure& failure, Poller& check);
     void on_watch_event(const net::ZooKeeperEvent& event);
     void on_start() override;
 

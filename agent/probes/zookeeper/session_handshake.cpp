@@ -87,10 +87,10 @@ std::string SessionHandshake::commit_request() {
 }
 
 std::string SessionHandshake::exists_request(std::string_view path) {
-    std::string question;
-    put_buffer(question, path);
-    question += '\0';  // without a watch
-    return request(exists_xid, exists_operation, question);
+    std::string body;
+    put_buffer(body, path);
+    body += '\0';  // without a watch
+    return request(exists_xid, exists_operation, body);
 }
 
 Result<std::optional<SessionEvent>> SessionHandshake::receive(std::string_view& bytes) {

@@ -43,7 +43,7 @@ struct RequestRefused {
 /// A frame that we did not expect. It was skipped.
 struct FrameSkipped {};
 
-/// `NodeCreation` is the answer to the question whether a node exists.
+/// `NodeCreation` is the answer to `exists`.
 using SessionEvent = std::variant<SessionGranted, Authenticated, Pong, Committed, SessionClosed,
                                   cluster::NodeCreation, RequestRefused, FrameSkipped>;
 

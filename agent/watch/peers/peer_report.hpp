@@ -33,7 +33,7 @@ struct PeerReport {
 };
 
 /// Reads the answer of /api/v1/clusters. Returns an error text if it can't be read. A node counts
-/// as reached only if it answered the peer's own questions. What the peer heard from other agents,
+/// as reached only if it answered the peer's own checks. What the peer heard from other agents,
 /// including this one, is no new evidence.
 std::expected<PeerReport, std::string> read_peer_report(std::string_view document);
 

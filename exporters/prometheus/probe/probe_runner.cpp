@@ -7,7 +7,7 @@
 namespace druidwatch::exporters {
 namespace {
 
-/// Whether all questions were asked. Questions to the ensemble as a whole are not asked of a single
+/// Whether all checks have run. Checks of the ensemble as a whole don't run for a single
 /// member.
 bool everything_was_asked(const watch::Snapshot& snapshot) {
     bool all = true;

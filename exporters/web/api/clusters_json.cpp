@@ -188,8 +188,8 @@ json::array certificates_json(const cluster::ClusterView& view) {
     return array;
 }
 
-json::array refused_questions_json(const watch::Snapshot& snapshot,
-                                   const watch::ClusterSnapshot& cluster) {
+json::array refused_checks_json(const watch::Snapshot& snapshot,
+                                const watch::ClusterSnapshot& cluster) {
     json::array array;
     for (const auto& [asked, failure] : watch::refused_checks(cluster.view, snapshot.taken.mono)) {
         array.push_back(json::object{
@@ -282,7 +282,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
                         {"certificates", certificates_json(cluster.view)},
                         {"invariants", invariants_json(cluster, passed)},
                         {"passed_checks", count_passed(cluster)},
-                        {"refused_questions", refused_questions_json(snapshot, cluster)},
+                        {"refused_questions", refused_checks_json(snapshot, cluster)},
                         {"windows", windows_of_cluster(snapshot, cluster.view.name)},
                         {"not_watched", gaps_json(gaps_of(snapshot, cluster))}};
     add_ingestion(object, ingestion_rows(cluster.view, snapshot.taken.mono), snapshot.taken.wall);

@@ -7,7 +7,7 @@
 /// Put an answer into words, as one line for a person.
 namespace druidwatch::exporters {
 
-/// "yes" or "no", for questions such as whether a master leads or a Broker is ready.
+/// "yes" or "no", for checks such as whether a master leads or a Broker is ready.
 std::string describe(bool answer);
 std::string describe(std::uint64_t zxid);
 std::string describe(const cluster::NodeCreation& creation);

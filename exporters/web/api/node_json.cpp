@@ -44,10 +44,10 @@ bool shows_fault(std::string_view /*check*/, const cluster::StoreRead& read) {
     return read.status == cluster::StoreRead::Status::failed;
 }
 
-/// `ok` is null if the question was not asked yet.
+/// `ok` is null if the check has not run yet.
 template <class T>
-json::object question_json(const cluster::CheckId& asked,
-                           const cluster::ObservationHistory<T>& history, Monotonic now) {
+json::object check_json(const cluster::CheckId& asked,
+                        const cluster::ObservationHistory<T>& history, Monotonic now) {
     json::object object{{"tier", name_of(asked.check.tier)},
                         {"question", asked.check.title},
                         {"ok", nullptr},
@@ -87,12 +87,12 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
     const auto found = std::ranges::find(snapshot.clusters, cluster,
                                          [](const auto& each) { return each.view.name; });
     if (found == snapshot.clusters.end()) return {};
-    json::array questions;
+    json::array checks;
     cluster::for_each_history(found->view, [&](const cluster::CheckId& asked, const auto& history) {
         if (asked.node != node) return;
-        questions.push_back(question_json(asked, history, snapshot.taken.mono));
+        checks.push_back(check_json(asked, history, snapshot.taken.mono));
     });
-    if (questions.empty()) return {};
+    if (checks.empty()) return {};
     stopping::Situation situation(found->view, snapshot.taken.mono);
     const auto answer = stopping::advise_from_view(situation, std::string(node));
     const bool may_set_maintenance =
@@ -107,7 +107,7 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
                      {"process", process_json(*found->view.last_seen, node)},
                      {"ok_to_stop_text", answer ? stopping::text_of(*answer) : ""},
                      {"may_set_maintenance", may_set_maintenance},
-                     {"questions", std::move(questions)}});
+                     {"questions", std::move(checks)}});
 }
 
 }  // namespace druidwatch::exporters

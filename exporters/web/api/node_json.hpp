@@ -8,8 +8,8 @@
 
 namespace druidwatch::exporters {
 
-/// All questions that one node is asked: the newest answer or failure, how long it took, and how
-/// often the question failed within the last hour. nullopt if no such node is asked.
+/// All checks of one node: the newest answer or failure, how long it took, and how
+/// often the check failed within the last hour. nullopt if no such node is asked.
 /// `user` has logged in for this request.
 std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::string_view cluster,
                                          std::string_view node, std::string_view user = {});

@@ -65,7 +65,7 @@ struct Overlord {
     }
     Names questions() {
         Names names;
-        for (const auto& one : due_arrival_questions(druid(), scene.view().started.wall, now()))
+        for (const auto& one : due_arrival_requests(druid(), scene.view().started.wall, now()))
             names.push_back(one.job.empty() ? one.data_source : one.job);
         return names;
     }

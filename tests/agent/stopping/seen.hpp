@@ -165,7 +165,7 @@ struct Seen {
                               CopyOnWrite(std::vector<SegmentReplica>())});
             if (health == Health::frozen) server.is_ready.reset();
             for (std::size_t id = 0; id < model.segments.size(); ++id) {
-                if (model.segments[id].contains(name)) server.copies.edit().push_back({id, 0, 0});
+                if (model.segments[id].contains(name)) server.replicas.edit().push_back({id, 0, 0});
             }
             servers.push_back(server.name);
             bytes.push_back(health == Health::joining ? 5 : 10);

@@ -25,7 +25,7 @@ struct Stage {
                     .partitions = {{"0", "1"}}},
                    leader(), {"named"}, now);
     }
-    std::vector<IngestionState::Question> round(const std::string& last = "") const {
+    std::vector<IngestionState::Request> round(const std::string& last = "") const {
         return state.next_round(last, {"named"}, data_sources, now.mono);
     }
     void restart_leader() {
@@ -94,7 +94,7 @@ TEST_CASE("the history of a lost supervisor is asked first, and once") {
     stage.tells("z", Kind::terminated);
     CHECK(stage.is_lost("y"));
     CHECK_FALSE(stage.is_lost("z"));
-    CHECK(std::ranges::none_of(stage.round(), &IngestionState::Question::wants_history));
+    CHECK(std::ranges::none_of(stage.round(), &IngestionState::Request::wants_history));
 }
 
 TEST_CASE("data sources are tried only if Druid may hide supervisors") {
