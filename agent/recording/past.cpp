@@ -225,9 +225,9 @@ std::expected<watch::SnapshotPtr, std::string> snapshot_at(const std::string& fo
             fmt::format("the recording begins at {}", rfc3339(files->front().begins)));
     }
     const auto lines = lines_of(files_between(*files, at, at));
-    // The running agent does this, beside its work.
+    // The running agent does this, beside its work. With 10,000 data sources, a line has 4 MB.
     constexpr ReadLimits limits{
-        .line_bytes = 4 << 20, .values = 250'000, .answers = 100'000, .checks = 12'000};
+        .line_bytes = 16 << 20, .values = 1'000'000, .answers = 100'000, .checks = 12'000};
     Replay replay({});
     replay.show_only(at);
     const auto played = play(lines, at, replay, limits, stop);

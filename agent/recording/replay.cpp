@@ -237,12 +237,12 @@ void Replay::advance(Instant to) {
     now_ = to;
 }
 
-/// If only one moment counts: whether the new answers of a large cluster wait for those that
-/// follow. A file begins with thousands of answers, and each evaluation goes over all nodes.
+/// Whether the new answers of a large cluster wait for those that follow, as they do in the agent.
+/// A file begins with thousands of answers, and each evaluation goes over all nodes.
 bool Replay::collects_answers(Cluster& cluster) const {
     constexpr milliseconds for_hundred_nodes{30};
     const auto& druid = cluster.known.view().druid;
-    if (!only_moment_ || !druid) return false;
+    if (!druid) return false;
     const auto hundreds = (std::ssize(druid->brokers) + std::ssize(druid->historicals)) / 100;
     const auto until = cluster.evaluated_at.mono + hundreds * for_hundred_nodes;
     if (until <= now_.mono) return false;
