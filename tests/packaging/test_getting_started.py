@@ -43,11 +43,15 @@ def follow_first_steps(test, lab, tarball, router):
     """Gets a verdict and a message. Returns the folder of the user."""
     folder, webhook = lab.folder("user"), test.enterContext(Webhook(lab))
     shutil.copy(tarball, folder)
-    lines = re.sub(r"https://hooks[^;]+", webhook.url, "".join(blocks(GUIDE)[:3])).replace("http://router:8888", router)
+    # The agent of step 2 does not end. integration/test_one_command.py tries it.
+    lines = "".join(block for block in blocks(GUIDE)[:-2] if not block.startswith("druidwatch run"))
+    lines += "druidwatch test-alert --config.file=druidwatch.yml"
+    lines = re.sub(r"https://hooks\S+", webhook.url, lines).replace("http://router:8888", router)
     done = subprocess.run(["bash", "-ec", lines], cwd=folder, capture_output=True, text=True, timeout=120)
     test.assertEqual(done.returncode, 0, done)
     test.assertRegex(done.stdout, "^DRUID OK - druid is healthy")
-    test.assertIn("[FIRING] production", webhook.received[0].json["text"])
+    test.assertIn("[FIRING]", webhook.received[0].json["text"])
+    test.assertIn("[FIRING] production", webhook.received[2].json["text"])
     test.assertLess(len(webhook.received[0].json["text"]), 500)
     return folder
 
