@@ -39,8 +39,11 @@ class Logins(unittest.TestCase):
     def test_a_read_only_postgresql_is_no_refusal_but_an_outage(self):
         node = PostgreSQL(self.lab, "pg").initialize()
         node.query("ALTER DATABASE druid SET default_transaction_read_only = on")
+        node.session("druid").start()
+        wait.until(lambda: node.sessions("druid"), 10, "Druid's session")
         result = self.check(node, "user=druidwatch")
         self.assertRegex(result.stdout, "critical: .*default_transaction_read_only=on.*disk is full", result)
+        self.assertNotIn("DruidOnStandby", result.stdout)
         self.assertNotIn("does not stream", result.stdout)
 
     def test_postgresql(self):

@@ -17,7 +17,8 @@ using Cause = cluster::Stream::Cause;
 using Kind = cluster::SupervisorReport::Kind;
 
 /// Druid's status shows neither a task that has failed at once, nor why a task waits.
-std::string why_no_task_runs(const std::string& id, const cluster::Master& leader, Monotonic now) {
+std::string why_no_task_runs(const cluster::Stream::Stop& stop, const std::string& id,
+                             const cluster::Master& leader, Monotonic now) {
     if (const auto why = why_workers_take_no_task(leader, now); !why.empty())
         return "no worker takes the task, because " + why;
     const auto* pending = leader.pending_tasks.current(now);
@@ -25,17 +26,19 @@ std::string why_no_task_runs(const std::string& id, const cluster::Master& leade
         pending && std::ranges::any_of(pending->oldest, [&](const std::string& task) {
             return cluster::supervisor_of_group(cluster::group_of_task(task)) == id;
         });
-    return waits ? "the task waits in the Overlord's queue"
-                 : "no task runs, so the tasks fail or don't start";
+    if (waits) return "the task waits in the Overlord's queue";
+    if (stop.partitions.empty()) return "no task runs, so the tasks fail or don't start";
+    return "no task reads these partitions. Their task fails or does not start, or they are new, "
+           "and the running tasks don't know them";
 }
 
-std::string describe(Cause cause, const std::string& id, const cluster::Master& leader,
-                     Monotonic now) {
+std::string describe(const cluster::Stream::Stop& stop, const std::string& id,
+                     const cluster::Master& leader, Monotonic now) {
     const auto* workers = leader.role(Role::overlord)->request.current(now);
     // A supervisor also reports an error if the task on a lost worker does not answer.
-    if (workers && workers->workers == 0U && cause >= Cause::error)
+    if (workers && workers->workers == 0U && stop.cause >= Cause::error)
         return "the Overlord has no worker";
-    switch (cause) {
+    switch (stop.cause) {
         case Cause::no_offsets:
             return "the stream does not answer the supervisor";
         case Cause::beyond_end:
@@ -43,7 +46,7 @@ std::string describe(Cause cause, const std::string& id, const cluster::Master& 
         case Cause::error:
             return "the supervisor fails";
         case Cause::no_task:
-            return why_no_task_runs(id, leader, now);
+            return why_no_task_runs(stop, id, leader, now);
         case Cause::tasks_fail:
             return "the tasks fail, and get no records";
         case Cause::task_stands:
@@ -85,7 +88,7 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
         }
         if (!one.answered_at) return is(not_watched, "no answer yet");
         if (const auto& stop = one.stream->stop())
-            return is(stopped, describe(stop->cause, id, *leader, now));
+            return is(stopped, describe(*stop, id, *leader, now));
         if (one.publishing->fails())
             return is(not_publishing, "the tasks read the same rows again and again");
         if (one.keeps_no_rows()) return is(keeps_no_rows, "the tasks read rows, and keep none");

@@ -293,6 +293,8 @@ Verdicts druid_on_standby(const MetadataView& view, Monotonic now) {
         const auto* state = node.state.current(now);
         if (!state) return no_answer(node);
         if (state->writable || takes_druids_writes(view, *state, now)) return holds();
+        // This is the primary, and NoPrimary says that it is read-only.
+        if (is_made_read_only(*state) && !view.primary(now)) return holds();
         if (!state->druid_sessions) {
             return unknown(fmt::format("It can't be seen whose sessions {} has: {}.", node.node,
                                        state->hidden_sessions));

@@ -27,6 +27,7 @@ struct Stage {
     void tell(const std::string& id, Offsets its) {
         report.id = id;
         report.partitions = {{"0", std::to_string(its.position), its.end - its.position, true}};
+        if (new_partition) report.partitions.push_back(*new_partition);
         ingestion().take(report, {scene.view().druid->masters.front().node, {}, false}, {},
                          scene.instant());
     }
@@ -44,6 +45,7 @@ struct Stage {
     test::Scene scene = test::healthy();
     seconds since_start{};
     Offsets offsets;
+    std::optional<cluster::PartitionReport> new_partition;
     cluster::RowCounts task;
     cluster::SupervisorReport report{.data_source = "views", .is_running = true, .offsets_age = 0s};
 };
@@ -86,6 +88,14 @@ TEST_CASE("the verdict that ends a stop tells the lag") {
     stage.pass(30s, 300, 300);
     CHECK(stage.verdict("IngestionStopped").is_all_clear);
     CHECK(stage.verdict("IngestionStopped").text == "views now has lag 20 min (12,000 rows).");
+}
+
+TEST_CASE("if only a new partition has no task, the alert does not say that no task runs") {
+    Stage stage;
+    stage.pass(1min, 300, 300);
+    stage.new_partition = {"1", "0", 500, false};
+    stage.pass(10min, 300, 300);
+    CHECK(stage.verdict("IngestionStopped").text.contains("no task reads these partitions"));
 }
 
 TEST_CASE("RowsNotKept tells what became of the rows, and a suspension ends it") {
