@@ -2,6 +2,7 @@
 same figures."""
 import itertools
 import re
+import threading
 import time
 import unittest
 
@@ -21,8 +22,8 @@ CLOSED_LINES = 30 / MEMBERS  # lines of log: the member that was asked also logs
 TRACES = 3  # how often a member may log a stack trace in a minute: it does so if this machine delays the end of a session
 CONNECTIONS = 2  # kept connections: the held session; one member also has the session that watches the tree
 CPU_SHARE = 0.003
-ASKED = 1000
-SECONDS_OF_A_WORD = 0.00010  # CPU time of this process for a word, on the machine of CPU_SHARE; a slower machine is allowed more
+OWN_WORDS_APART = 0.25  # seconds
+SECONDS_OF_A_WORD = 0.00030  # CPU time of `Yardstick` for a word, on the machine of CPU_SHARE; a slower machine is allowed more
 
 
 def handshakes(agent):
@@ -50,6 +51,24 @@ class Count:
         self.lines = [member.log.read_text(errors="replace").splitlines() for member in ensemble.members]
 
 
+class Yardstick(threading.Thread):
+    """Sends `ruok` to one member while the agent is measured, and counts its own CPU time. Like the agent, it sleeps between two words:
+    beside other tests, each word then begins with cold caches, which a loop without pauses does not show."""
+
+    def __init__(self, member):
+        super().__init__(daemon=True)
+        self.member, self.words, self.seconds, self.ends = member, 0, 0, threading.Event()
+
+    def run(self):
+        while not self.ends.wait(OWN_WORDS_APART):
+            self.member.word("ruok")
+            self.words, self.seconds = self.words + 1, time.thread_time()
+
+    def stop(self):
+        self.ends.set()
+        self.join()
+
+
 class Footprint(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -72,18 +91,21 @@ class Footprint(unittest.TestCase):
         first = handshakes(cls.agent)
         wait.until(lambda: handshakes(cls.agent) > first, SECONDS_APART + 2, "a handshake begins the measurement", poll=0.02)
         first, cls.before, cpu, began = handshakes(cls.agent), Count(cls.ensemble), cpu_seconds(cls.agent), time.monotonic()
+        cls.yardstick = Yardstick(cls.ensemble.members[0])
+        cls.yardstick.start()
         wait.until(lambda: handshakes(cls.agent) >= first + HANDSHAKES, SECONDS_APART * HANDSHAKES,
                    f"{HANDSHAKES} handshakes", poll=5)  # polls seldom, because each poll is a scrape of the agent
+        cls.yardstick.stop()
         cls.minutes = (time.monotonic() - began) / 60
         cls.handshakes, cls.after, cls.cpu = handshakes(cls.agent) - first, Count(cls.ensemble), cpu_seconds(cls.agent) - cpu
 
     def lines_of_member(self, index):
         """How many new lines the member's log has without stack traces, how many of them are about four-letter words, and how many stack
-        traces there are. Leaves out the lines of our own two counts."""
+        traces there are. Leaves out the lines of our own words."""
         new = self.after.lines[index][len(self.before.lines[index]):]
         entries = [line for line in new if re.match(r"\d\d:\d\d:", line)]
         traces = sum(line.startswith("\tat ") and not before.startswith("\tat ") for before, line in itertools.pairwise(new))
-        ours = sum("srvr command" in line for line in entries) + 1
+        ours = sum("srvr command" in line for line in entries) + 1 + (self.yardstick.words if index == 0 else 0)
         return len(entries) - ours, sum("command from" in line for line in entries) - ours, traces
 
     def test_sessions_are_asked_for_no_oftener_than_promised(self):
@@ -108,15 +130,8 @@ class Footprint(unittest.TestCase):
             self.assertLessEqual(lines, (WORDS + HANDSHAKE_LINES + CLOSED_LINES) * self.minutes + 3 + TRACES)
             self.assertLessEqual(traces, TRACES * self.minutes)
 
-    def seconds_of_a_word(self):
-        """The CPU time that this process needs for one `ruok`."""
-        began = time.process_time()
-        for _ in range(ASKED):
-            self.ensemble.members[0].word("ruok")
-        return (time.process_time() - began) / ASKED
-
     def test_it_takes_little_of_a_core(self):
-        share, word = self.cpu / (60 * self.minutes), self.seconds_of_a_word()
+        share, word = self.cpu / (60 * self.minutes), self.yardstick.seconds / self.yardstick.words
         print(f"the agent takes {100 * share:.2f} % of a core for {MEMBERS} members; one ruok takes {1e6 * word:.0f} µs of this process")
         self.assertLessEqual(*missed_rounds(self.agent))
         if not optimised(self.agent.binary):
