@@ -222,8 +222,8 @@ void MasterProbe::add_checks_of_leader() {
         if (check.schedule == cluster::Schedule::while_leading) poll_while_leading(check);
     });
     if (dependencies().known_settings)
-        ask_every({15s, 15s}, Cadence::phase_of(target()),
-                  [this](Round& round) { return ask_coordinator_settings(round); });
+        settings_ = &ask_every({15s, 15s}, Cadence::phase_of(target()),
+                               [this](Round& round) { return ask_coordinator_settings(round); });
     if (!dependencies().lists_processes) return;
     auto& listing = poll_while_leading(checks::coordinator_processes);
     // While a process is missing, another one may have replaced it. So the list is wanted sooner.

@@ -153,6 +153,7 @@ class MasterProbe final : public HttpProbe {
     Poller& properties_;
     Poller* blocking_round_ = nullptr;
     Poller* data_ = nullptr;                   ///< once it has led as Coordinator
+    Poller* settings_ = nullptr;               ///< the same
     std::optional<Monotonic> unproved_since_;  ///< when the gate first refused a count in this term
     Poller* store_ = nullptr;                  ///< once it has led
     bool does_store_fail_ = false;

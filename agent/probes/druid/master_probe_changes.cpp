@@ -48,8 +48,9 @@ bool is_cleanup(const Change& change, const cluster::DruidView& druid) {
 }  // namespace
 
 net::Task<void> MasterProbe::ask_coordinator_settings(Round& round) {
+    if (!is_leading_coordinator()) co_return;
     // Until then, the request for the lookups would wait for the start of their manager.
-    if (!is_leading_coordinator() || !roles_.front().answers_work) co_return;
+    if (!roles_.front().answers_work) co_return settings_->ask_again_within(1s);
     co_await ask_settings(checks::compaction_config, Change::Kind::compaction, round);
     co_await ask_settings(checks::lookup_config, Change::Kind::lookup, round);
 }

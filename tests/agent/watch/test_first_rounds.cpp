@@ -32,7 +32,7 @@ config::Global asking_rarely() {
                      .router_slow = rarely}};
 }
 
-/// Two clusters: one of Druid alone, where every question may be asked, and one whose ZooKeeper and
+/// Two clusters: one of Druid alone, where every check may run, and one whose ZooKeeper and
 /// database refuse. Something is wrong with both, so both are suspicious from the first answers on.
 struct TwoClusters {
     TwoClusters() {
@@ -111,11 +111,16 @@ struct TwoClusters {
 
 }  // namespace
 
-TEST_CASE("every question is asked soon after the start, even if its interval is an hour") {
+TEST_CASE("every check runs soon after the start, even if its interval is an hour") {
     TwoClusters stage;
+    // Some checks must wait for this answer. Their first round comes within a second.
+    const auto first_count_takes = GENERATE(0ms, 1200ms);
+    stage.master.hold("/druid/coordinator/v1/loadstatus");
     Agent agent(stage.gates, stage.http, stage.settings, {"agent:9095", "1"}, stage.board);
     net::run(stage.loop, [&]() -> net::Task<void> {
         agent.start();
+        co_await stage.loop.wheel().sleep_until(stage.loop.in(first_count_takes));
+        stage.master.release();
         const net::Timer enough(stage.loop.wheel(), stage.loop.in(10s),
                                 [&] { stage.published.wake(); });
         const auto until = stage.loop.in(10s);
