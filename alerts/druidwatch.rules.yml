@@ -50,6 +50,7 @@ groups:
         annotations:
           summary: 'No node of a Druid cluster answers.'
           description: '{{ $labels.druid_cluster }} is out of reach.'
+          message: '{{ $labels.druid_cluster }} is out of reach.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/Unreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaCertificateExpiring
         expr: |-
@@ -83,6 +84,7 @@ groups:
         annotations:
           summary: 'A TLS certificate expires soon.'
           description: '{{ $labels.druid_cluster }} needs a new TLS certificate.'
+          message: '{{ $labels.druid_cluster }} needs a new TLS certificate.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaClocksDiffer
         expr: |-
@@ -116,6 +118,7 @@ groups:
         annotations:
           summary: 'The clocks of Druid''s processes differ.'
           description: '{{ $labels.druid_cluster }} has clocks that differ.'
+          message: '{{ $labels.druid_cluster }} has clocks that differ.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/ClocksDiffer{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaVersionsDiffer
         expr: |-
@@ -149,6 +152,7 @@ groups:
         annotations:
           summary: 'The versions of Druid''s processes differ.'
           description: '{{ $labels.druid_cluster }} has several versions of Druid.'
+          message: '{{ $labels.druid_cluster }} has several versions of Druid.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/VersionsDiffer{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNamedQueryFails
         expr: |-
@@ -182,6 +186,7 @@ groups:
         annotations:
           summary: 'A named query fails, or has a wrong answer.'
           description: '{{ $labels.druid_cluster }} has a named query that fails: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a named query that fails: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NamedQueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-zookeeper
     rules:
@@ -217,6 +222,7 @@ groups:
         annotations:
           summary: 'ZooKeeper can''t write.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper that can''t write.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper that can''t write.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/QuorumLost{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaQuorumAtRisk
         expr: |-
@@ -250,6 +256,7 @@ groups:
         annotations:
           summary: 'If one more ZooKeeper member fails, there is no quorum.'
           description: '{{ $labels.druid_cluster }} loses its ZooKeeper quorum if one more member fails.'
+          message: '{{ $labels.druid_cluster }} loses its ZooKeeper quorum if one more member fails.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/QuorumAtRisk{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMultipleLeaders
         expr: |-
@@ -283,6 +290,7 @@ groups:
         annotations:
           summary: 'Two ZooKeeper members lead at once.'
           description: '{{ $labels.druid_cluster }} has two ZooKeeper leaders.'
+          message: '{{ $labels.druid_cluster }} has two ZooKeeper leaders.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/MultipleLeaders{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -316,6 +324,7 @@ groups:
         annotations:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailsOften
         expr: |-
@@ -349,6 +358,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member fails again and again.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that fails again and again: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member that fails again and again: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMemberDown
         expr: |-
@@ -382,6 +392,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member is down.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/MemberDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMemberNotServing
         expr: |-
@@ -415,6 +426,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member runs but does not serve.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not serve: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not serve: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/MemberNotServing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMemberForeign
         expr: |-
@@ -448,6 +460,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper server does not belong to the ensemble.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper server that does not belong to the ensemble: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper server that does not belong to the ensemble: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/MemberForeign{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMemberRemoved
         expr: |-
@@ -481,6 +494,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper server is not in the ensemble''s list of servers.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper server that is not in the ensemble''s list of servers: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper server that is not in the ensemble''s list of servers: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/MemberRemoved{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaEnsembleSizeUnsafe
         expr: |-
@@ -514,6 +528,7 @@ groups:
         annotations:
           summary: 'The ZooKeeper ensemble has fewer than 3 voters, or an even number.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper ensemble of an unsafe size.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper ensemble of an unsafe size.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/EnsembleSizeUnsafe{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLearnersOutOfSync
         expr: |-
@@ -547,6 +562,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member does not keep up with its leader.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not keep up: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not keep up: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/LearnersOutOfSync{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRequestsBacklogged
         expr: |-
@@ -580,6 +596,7 @@ groups:
         annotations:
           summary: 'Requests wait in a ZooKeeper member.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member with a backlog: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member with a backlog: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/RequestsBacklogged{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSessionUnusable
         expr: |-
@@ -613,6 +630,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member rejects new sessions.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that rejects sessions: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member that rejects sessions: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/SessionUnusable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNewConnectionsFail
         expr: |-
@@ -646,6 +664,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member accepts no new connection.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that accepts no new connection: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member that accepts no new connection: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLogStalled
         expr: |-
@@ -679,6 +698,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member serves, but does not write its log.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not write its log: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not write its log: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/LogStalled{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataDiffers
         expr: |-
@@ -712,6 +732,7 @@ groups:
         annotations:
           summary: 'A ZooKeeper member has other data than its leader.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member with other data than its leader: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a ZooKeeper member with other data than its leader: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/DataDiffers{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-metadata
     rules:
@@ -747,6 +768,7 @@ groups:
         annotations:
           summary: 'The metadata store has no primary, because Patroni can''t reach its DCS (etcd, Consul, ...).'
           description: '{{ $labels.druid_cluster }} has no metadata store primary, because Patroni can''t reach its DCS.'
+          message: '{{ $labels.druid_cluster }} has no metadata store primary, because Patroni can''t reach its DCS.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ManagerStoreLost{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoPrimary
         expr: |-
@@ -780,6 +802,7 @@ groups:
         annotations:
           summary: 'The metadata store has no writable primary.'
           description: '{{ $labels.druid_cluster }} has no metadata store primary.'
+          message: '{{ $labels.druid_cluster }} has no metadata store primary.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/NoPrimary{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSplitBrain
         expr: |-
@@ -813,6 +836,7 @@ groups:
         annotations:
           summary: 'Two metadata store nodes are writable at once.'
           description: '{{ $labels.druid_cluster }} has two writable metadata store nodes.'
+          message: '{{ $labels.druid_cluster }} has two writable metadata store nodes.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/SplitBrain{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -846,6 +870,7 @@ groups:
         annotations:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailsOften
         expr: |-
@@ -879,6 +904,7 @@ groups:
         annotations:
           summary: 'A metadata store node fails again and again.'
           description: '{{ $labels.druid_cluster }} has a metadata store node that fails again and again: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store node that fails again and again: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
@@ -912,6 +938,7 @@ groups:
         annotations:
           summary: 'A metadata store node is down.'
           description: '{{ $labels.druid_cluster }} has a metadata store node down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store node down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaReplicationBroken
         expr: |-
@@ -945,6 +972,7 @@ groups:
         annotations:
           summary: 'A metadata store standby does not replicate.'
           description: '{{ $labels.druid_cluster }} has a metadata store standby that does not replicate: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store standby that does not replicate: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ReplicationBroken{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaReplicationLagSevere
         expr: |-
@@ -978,6 +1006,7 @@ groups:
         annotations:
           summary: 'A metadata store standby is far behind.'
           description: '{{ $labels.druid_cluster }} has a metadata store standby far behind: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store standby far behind: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ReplicationLagSevere{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaReplicationLag
         expr: |-
@@ -1011,6 +1040,7 @@ groups:
         annotations:
           summary: 'A metadata store standby lags.'
           description: '{{ $labels.druid_cluster }} has a metadata store standby that lags: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store standby that lags: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ReplicationLag{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoFailoverCandidate
         expr: |-
@@ -1044,6 +1074,7 @@ groups:
         annotations:
           summary: 'No metadata store standby would be promoted without data loss.'
           description: '{{ $labels.druid_cluster }} has no metadata store standby that can be promoted.'
+          message: '{{ $labels.druid_cluster }} has no metadata store standby that can be promoted.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/NoFailoverCandidate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaForeignNode
         expr: |-
@@ -1077,6 +1108,7 @@ groups:
         annotations:
           summary: 'A metadata store node has data that the primary does not have.'
           description: '{{ $labels.druid_cluster }} has a metadata store node with data that the primary does not have: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store node with data that the primary does not have: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ForeignNode{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaErrantTransactions
         expr: |-
@@ -1110,6 +1142,7 @@ groups:
         annotations:
           summary: 'A metadata store standby has transactions of its own.'
           description: '{{ $labels.druid_cluster }} has a metadata store standby with transactions of its own: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store standby with transactions of its own: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ErrantTransactions{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaEndpointNotPrimary
         expr: |-
@@ -1143,6 +1176,7 @@ groups:
         annotations:
           summary: 'Druid''s database address does not lead to the primary.'
           description: '{{ $labels.druid_cluster }} has a database address that does not lead to the primary.'
+          message: '{{ $labels.druid_cluster }} has a database address that does not lead to the primary.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/EndpointNotPrimary{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDruidOnStandby
         expr: |-
@@ -1176,6 +1210,7 @@ groups:
         annotations:
           summary: 'Druid is connected to a database node that is not the primary.'
           description: '{{ $labels.druid_cluster }} has Druid connected to a standby: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has Druid connected to a standby: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/DruidOnStandby{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaCommitsStalled
         expr: |-
@@ -1209,6 +1244,7 @@ groups:
         annotations:
           summary: 'Commits in the metadata store wait.'
           description: '{{ $labels.druid_cluster }} has commits that wait in the metadata store.'
+          message: '{{ $labels.druid_cluster }} has commits that wait in the metadata store.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/CommitsStalled{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaWritesBlocked
         expr: |-
@@ -1242,6 +1278,7 @@ groups:
         annotations:
           summary: 'Druid''s writes to the metadata store wait.'
           description: '{{ $labels.druid_cluster }} has writes that wait in the metadata store.'
+          message: '{{ $labels.druid_cluster }} has writes that wait in the metadata store.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/WritesBlocked{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRightsMissing
         expr: |-
@@ -1275,6 +1312,7 @@ groups:
         annotations:
           summary: 'Druid''s database user may not write to Druid''s tables.'
           description: '{{ $labels.druid_cluster }} has a database user that may not write to Druid''s tables.'
+          message: '{{ $labels.druid_cluster }} has a database user that may not write to Druid''s tables.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/RightsMissing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderWithoutDatabase
         expr: |-
@@ -1308,6 +1346,7 @@ groups:
         annotations:
           summary: 'A leader of Druid can''t use the metadata store.'
           description: '{{ $labels.druid_cluster }} has a leader that can''t use the metadata store.'
+          message: '{{ $labels.druid_cluster }} has a leader that can''t use the metadata store.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/LeaderWithoutDatabase{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaConnectionLimitReached
         expr: |-
@@ -1341,6 +1380,7 @@ groups:
         annotations:
           summary: 'Druid''s database user has reached its connection limit.'
           description: '{{ $labels.druid_cluster }} has a database user at its connection limit.'
+          message: '{{ $labels.druid_cluster }} has a database user at its connection limit.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ConnectionLimitReached{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNewConnectionsFail
         expr: |-
@@ -1374,6 +1414,7 @@ groups:
         annotations:
           summary: 'A metadata store node accepts no new connection.'
           description: '{{ $labels.druid_cluster }} has a metadata store node that accepts no new connection: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a metadata store node that accepts no new connection: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRetainedWalGrowing
         expr: |-
@@ -1407,6 +1448,7 @@ groups:
         annotations:
           summary: 'A replication slot retains too much WAL, or was lost.'
           description: '{{ $labels.druid_cluster }} has a replication slot that retains too much WAL: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a replication slot that retains too much WAL: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/RetainedWalGrowing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailedOver
         expr: |-
@@ -1439,6 +1481,7 @@ groups:
         annotations:
           summary: 'The metadata store has a new primary.'
           description: '{{ $labels.druid_cluster }} has a new metadata store primary.'
+          message: '{{ $labels.druid_cluster }} has a new metadata store primary.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/FailedOver{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-master
     rules:
@@ -1474,6 +1517,7 @@ groups:
         annotations:
           summary: 'No master answers.'
           description: '{{ $labels.druid_cluster }} has no master.'
+          message: '{{ $labels.druid_cluster }} has no master.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -1507,6 +1551,7 @@ groups:
         annotations:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailsOften
         expr: |-
@@ -1540,6 +1585,7 @@ groups:
         annotations:
           summary: 'A master fails again and again.'
           description: '{{ $labels.druid_cluster }} has a master that fails again and again: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a master that fails again and again: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
@@ -1573,6 +1619,7 @@ groups:
         annotations:
           summary: 'A master is down.'
           description: '{{ $labels.druid_cluster }} has a master down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a master down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNewConnectionsFail
         expr: |-
@@ -1606,6 +1653,7 @@ groups:
         annotations:
           summary: 'A master accepts no new connection.'
           description: '{{ $labels.druid_cluster }} has a master that accepts no new connection: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a master that accepts no new connection: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaStandbyWithoutDatabase
         expr: |-
@@ -1639,6 +1687,7 @@ groups:
         annotations:
           summary: 'A standby master does not reach the metadata store.'
           description: '{{ $labels.druid_cluster }} has a standby master that does not reach the metadata store: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a standby master that does not reach the metadata store: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/StandbyWithoutDatabase{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaConfigurationDiverges
         expr: |-
@@ -1672,6 +1721,7 @@ groups:
         annotations:
           summary: 'Masters are configured for different clusters.'
           description: '{{ $labels.druid_cluster }} has masters that are configured for different clusters.'
+          message: '{{ $labels.druid_cluster }} has masters that are configured for different clusters.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/ConfigurationDiverges{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoneFound
         expr: |-
@@ -1705,6 +1755,7 @@ groups:
         annotations:
           summary: 'ZooKeeper has no master of Druid.'
           description: '{{ $labels.druid_cluster }} has no master in ZooKeeper.'
+          message: '{{ $labels.druid_cluster }} has no master in ZooKeeper.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/NoneFound{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostIsLocalhost
         expr: |-
@@ -1738,6 +1789,7 @@ groups:
         annotations:
           summary: 'A Druid process announces itself as localhost.'
           description: '{{ $labels.druid_cluster }} has processes that announce themselves as localhost.'
+          message: '{{ $labels.druid_cluster }} has processes that announce themselves as localhost.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/HostIsLocalhost{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-coordinator
     rules:
@@ -1773,6 +1825,7 @@ groups:
         annotations:
           summary: 'No Coordinator leads.'
           description: '{{ $labels.druid_cluster }} has no leading Coordinator.'
+          message: '{{ $labels.druid_cluster }} has no leading Coordinator.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoLeader{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMultipleLeaders
         expr: |-
@@ -1806,6 +1859,7 @@ groups:
         annotations:
           summary: 'Two Coordinators lead at once.'
           description: '{{ $labels.druid_cluster }} has two leading Coordinators.'
+          message: '{{ $labels.druid_cluster }} has two leading Coordinators.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/MultipleLeaders{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderUnhealthy
         expr: |-
@@ -1839,6 +1893,7 @@ groups:
         annotations:
           summary: 'The leading Coordinator does not answer.'
           description: '{{ $labels.druid_cluster }} has a leading Coordinator that does not answer: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a leading Coordinator that does not answer: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderUnhealthy{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderNotInitialized
         expr: |-
@@ -1872,6 +1927,7 @@ groups:
         annotations:
           summary: 'The leading Coordinator does not do its work.'
           description: '{{ $labels.druid_cluster }} has a leading Coordinator that does not work: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a leading Coordinator that does not work: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderNotInitialized{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeadersDisagree
         expr: |-
@@ -1905,6 +1961,7 @@ groups:
         annotations:
           summary: 'Masters name different leaders.'
           description: '{{ $labels.druid_cluster }} has masters that name different Coordinators.'
+          message: '{{ $labels.druid_cluster }} has masters that name different Coordinators.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeadersDisagree{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLatchMismatch
         expr: |-
@@ -1938,6 +1995,7 @@ groups:
         annotations:
           summary: 'The leader does not hold the latch.'
           description: '{{ $labels.druid_cluster }} has a leading Coordinator without the latch.'
+          message: '{{ $labels.druid_cluster }} has a leading Coordinator without the latch.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LatchMismatch{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRedirectBroken
         expr: |-
@@ -1971,6 +2029,7 @@ groups:
         annotations:
           summary: 'A standby does not redirect to the leader.'
           description: '{{ $labels.druid_cluster }} has a standby Coordinator that does not redirect: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a standby Coordinator that does not redirect: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RedirectBroken{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoStandby
         expr: |-
@@ -2004,6 +2063,7 @@ groups:
         annotations:
           summary: 'No standby can take over from the leader.'
           description: '{{ $labels.druid_cluster }} has no standby Coordinator.'
+          message: '{{ $labels.druid_cluster }} has no standby Coordinator.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoStandby{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaStandbyNotCandidate
         expr: |-
@@ -2037,6 +2097,7 @@ groups:
         annotations:
           summary: 'A standby takes no part in the election, so it can''t take over.'
           description: '{{ $labels.druid_cluster }} has a standby Coordinator that can''t take over: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a standby Coordinator that can''t take over: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/StandbyNotCandidate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderFlapping
         expr: |-
@@ -2069,6 +2130,7 @@ groups:
         annotations:
           summary: 'The masters hold too many elections.'
           description: '{{ $labels.druid_cluster }} elects its leading Coordinator too often.'
+          message: '{{ $labels.druid_cluster }} elects its leading Coordinator too often.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderFlapping{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailoverSlow
         expr: |-
@@ -2101,6 +2163,7 @@ groups:
         annotations:
           summary: 'A failover took too long.'
           description: '{{ $labels.druid_cluster }} had a slow failover of its Coordinator.'
+          message: '{{ $labels.druid_cluster }} had a slow failover of its Coordinator.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/FailoverSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailedOver
         expr: |-
@@ -2133,6 +2196,7 @@ groups:
         annotations:
           summary: 'Another master says that it leads now.'
           description: '{{ $labels.druid_cluster }} has a new leading Coordinator.'
+          message: '{{ $labels.druid_cluster }} has a new leading Coordinator.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/FailedOver{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDutiesStale
         expr: |-
@@ -2166,6 +2230,7 @@ groups:
         annotations:
           summary: 'The Coordinator''s duties do not finish.'
           description: '{{ $labels.druid_cluster }} has a Coordinator whose duties do not finish: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Coordinator whose duties do not finish: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/DutiesStale{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnavailable
         expr: |-
@@ -2199,6 +2264,7 @@ groups:
         annotations:
           summary: 'Segments are not loaded, so queries return less data.'
           description: '{{ $labels.druid_cluster }} has segments that are not loaded.'
+          message: '{{ $labels.druid_cluster }} has segments that are not loaded.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaCoordinationPaused
         expr: |-
@@ -2232,6 +2298,7 @@ groups:
         annotations:
           summary: 'The Coordinator is paused, and loads no segments.'
           description: '{{ $labels.druid_cluster }} has a paused Coordinator.'
+          message: '{{ $labels.druid_cluster }} has a paused Coordinator.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/CoordinationPaused{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-overlord
     rules:
@@ -2267,6 +2334,7 @@ groups:
         annotations:
           summary: 'No Overlord leads.'
           description: '{{ $labels.druid_cluster }} has no leading Overlord.'
+          message: '{{ $labels.druid_cluster }} has no leading Overlord.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoLeader{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMultipleLeaders
         expr: |-
@@ -2300,6 +2368,7 @@ groups:
         annotations:
           summary: 'Two Overlords lead at once.'
           description: '{{ $labels.druid_cluster }} has two leading Overlords.'
+          message: '{{ $labels.druid_cluster }} has two leading Overlords.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/MultipleLeaders{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderUnhealthy
         expr: |-
@@ -2333,6 +2402,7 @@ groups:
         annotations:
           summary: 'The leading Overlord does not answer.'
           description: '{{ $labels.druid_cluster }} has a leading Overlord that does not answer: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a leading Overlord that does not answer: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderUnhealthy{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderNotInitialized
         expr: |-
@@ -2366,6 +2436,7 @@ groups:
         annotations:
           summary: 'The leading Overlord does not do its work.'
           description: '{{ $labels.druid_cluster }} has a leading Overlord that does not work: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a leading Overlord that does not work: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderNotInitialized{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeadersDisagree
         expr: |-
@@ -2399,6 +2470,7 @@ groups:
         annotations:
           summary: 'Masters name different leaders.'
           description: '{{ $labels.druid_cluster }} has masters that name different Overlords.'
+          message: '{{ $labels.druid_cluster }} has masters that name different Overlords.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeadersDisagree{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLatchMismatch
         expr: |-
@@ -2432,6 +2504,7 @@ groups:
         annotations:
           summary: 'The leader does not hold the latch.'
           description: '{{ $labels.druid_cluster }} has a leading Overlord without the latch.'
+          message: '{{ $labels.druid_cluster }} has a leading Overlord without the latch.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LatchMismatch{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRedirectBroken
         expr: |-
@@ -2465,6 +2538,7 @@ groups:
         annotations:
           summary: 'A standby does not redirect to the leader.'
           description: '{{ $labels.druid_cluster }} has a standby Overlord that does not redirect: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a standby Overlord that does not redirect: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RedirectBroken{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoStandby
         expr: |-
@@ -2498,6 +2572,7 @@ groups:
         annotations:
           summary: 'No standby can take over from the leader.'
           description: '{{ $labels.druid_cluster }} has no standby Overlord.'
+          message: '{{ $labels.druid_cluster }} has no standby Overlord.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoStandby{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaStandbyNotCandidate
         expr: |-
@@ -2531,6 +2606,7 @@ groups:
         annotations:
           summary: 'A standby takes no part in the election, so it can''t take over.'
           description: '{{ $labels.druid_cluster }} has a standby Overlord that can''t take over: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a standby Overlord that can''t take over: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/StandbyNotCandidate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderFlapping
         expr: |-
@@ -2563,6 +2639,7 @@ groups:
         annotations:
           summary: 'The masters hold too many elections.'
           description: '{{ $labels.druid_cluster }} elects its leading Overlord too often.'
+          message: '{{ $labels.druid_cluster }} elects its leading Overlord too often.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderFlapping{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailoverSlow
         expr: |-
@@ -2595,6 +2672,7 @@ groups:
         annotations:
           summary: 'A failover took too long.'
           description: '{{ $labels.druid_cluster }} had a slow failover of its Overlord.'
+          message: '{{ $labels.druid_cluster }} had a slow failover of its Overlord.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/FailoverSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailedOver
         expr: |-
@@ -2627,6 +2705,7 @@ groups:
         annotations:
           summary: 'Another master says that it leads now.'
           description: '{{ $labels.druid_cluster }} has a new leading Overlord.'
+          message: '{{ $labels.druid_cluster }} has a new leading Overlord.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/FailedOver{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoWorkers
         expr: |-
@@ -2660,6 +2739,7 @@ groups:
         annotations:
           summary: 'The Overlord has lost all its workers.'
           description: '{{ $labels.druid_cluster }} has no workers for its tasks.'
+          message: '{{ $labels.druid_cluster }} has no workers for its tasks.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoWorkers{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoWorkersEnabled
         expr: |-
@@ -2693,6 +2773,7 @@ groups:
         annotations:
           summary: 'No worker of the Overlord takes new tasks.'
           description: '{{ $labels.druid_cluster }} has no enabled worker.'
+          message: '{{ $labels.druid_cluster }} has no enabled worker.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoWorkersEnabled{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaWorkerUnreachable
         expr: |-
@@ -2726,6 +2807,7 @@ groups:
         annotations:
           summary: 'The Overlord can''t reach a worker.'
           description: '{{ $labels.druid_cluster }} has a worker that the Overlord can''t reach.'
+          message: '{{ $labels.druid_cluster }} has a worker that the Overlord can''t reach.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/WorkerUnreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaTasksNotStarted
         expr: |-
@@ -2759,6 +2841,7 @@ groups:
         annotations:
           summary: 'Tasks do not start, or the Overlord refuses them.'
           description: '{{ $labels.druid_cluster }} has tasks that do not start.'
+          message: '{{ $labels.druid_cluster }} has tasks that do not start.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksNotStarted{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaTasksFail
         expr: |-
@@ -2792,6 +2875,7 @@ groups:
         annotations:
           summary: 'The batch tasks of several data sources keep failing.'
           description: '{{ $labels.druid_cluster }} has batch tasks that keep failing.'
+          message: '{{ $labels.druid_cluster }} has batch tasks that keep failing.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRowsNotPublished
         expr: |-
@@ -2825,6 +2909,7 @@ groups:
         annotations:
           summary: 'The tasks of a stream read rows, but do not publish them.'
           description: '{{ $labels.druid_cluster }} has a stream whose rows are not published: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a stream whose rows are not published: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RowsNotPublished{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRowsNotKept
         expr: |-
@@ -2858,6 +2943,7 @@ groups:
         annotations:
           summary: 'The tasks of a stream read rows, but keep none.'
           description: '{{ $labels.druid_cluster }} has a stream whose rows are not kept: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a stream whose rows are not kept: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RowsNotKept{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaStreamUnreachable
         expr: |-
@@ -2891,6 +2977,7 @@ groups:
         annotations:
           summary: 'The Overlord has lost contact with a stream, but its tasks read on.'
           description: '{{ $labels.druid_cluster }} has a stream that the Overlord can''t reach: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a stream that the Overlord can''t reach: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/StreamUnreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaIngestionStopped
         expr: |-
@@ -2924,6 +3011,7 @@ groups:
         annotations:
           summary: 'A stream is not ingested.'
           description: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/IngestionStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataLate
         expr: |-
@@ -2957,6 +3045,7 @@ groups:
         annotations:
           summary: 'The newest rows of a data source are late.'
           description: '{{ $labels.druid_cluster }} has a data source whose newest rows are late: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a data source whose newest rows are late: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/DataLate{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-ingestion
     rules:
@@ -2992,6 +3081,7 @@ groups:
         annotations:
           summary: 'The stream of an important data source is not ingested.'
           description: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/IngestionStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataLate
         expr: |-
@@ -3025,6 +3115,7 @@ groups:
         annotations:
           summary: 'The newest rows of an important data source are late.'
           description: '{{ $labels.druid_cluster }} has a data source whose newest rows are late: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a data source whose newest rows are late: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/DataLate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSupervisorLost
         expr: |-
@@ -3058,6 +3149,7 @@ groups:
         annotations:
           summary: 'A supervisor is gone since an election.'
           description: '{{ $labels.druid_cluster }} has lost a supervisor in an election: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has lost a supervisor in an election: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/SupervisorLost{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-historical
     rules:
@@ -3093,6 +3185,7 @@ groups:
         annotations:
           summary: 'Segments were lost with a Historical that had their only replica, so queries return less data.'
           description: '{{ $labels.druid_cluster }} lacks segments that were lost with a Historical.'
+          message: '{{ $labels.druid_cluster }} lacks segments that were lost with a Historical.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataVanished
         expr: |-
@@ -3126,6 +3219,7 @@ groups:
         annotations:
           summary: 'The cluster has lost nearly all its data.'
           description: '{{ $labels.druid_cluster }} has lost nearly all its data.'
+          message: '{{ $labels.druid_cluster }} has lost nearly all its data.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/DataVanished{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceShrank
         expr: |-
@@ -3159,6 +3253,7 @@ groups:
         annotations:
           summary: 'A data source has lost most of its data.'
           description: '{{ $labels.druid_cluster }} has a data source that has lost most of its data{{ with $labels.datasource }}: {{ . }}{{ end }}.'
+          message: '{{ $labels.druid_cluster }} has a data source that has lost most of its data{{ with $labels.datasource }}: {{ . }}{{ end }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/DataSourceShrank{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnderReplicated
         expr: |-
@@ -3192,6 +3287,7 @@ groups:
         annotations:
           summary: 'Segments have fewer replicas than the load rules demand.'
           description: '{{ $labels.druid_cluster }} has segments with too few replicas.'
+          message: '{{ $labels.druid_cluster }} has segments with too few replicas.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnderReplicated{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLoadQueueStuck
         expr: |-
@@ -3225,6 +3321,7 @@ groups:
         annotations:
           summary: 'A Historical loads none of the segments that wait for it.'
           description: '{{ $labels.druid_cluster }} has a Historical that loads no segments.'
+          message: '{{ $labels.druid_cluster }} has a Historical that loads no segments.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/LoadQueueStuck{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaTierFull
         expr: |-
@@ -3258,6 +3355,7 @@ groups:
         annotations:
           summary: 'A tier of Historicals is nearly full.'
           description: '{{ $labels.druid_cluster }} has a tier of Historicals that is nearly full.'
+          message: '{{ $labels.druid_cluster }} has a tier of Historicals that is nearly full.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/TierFull{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoRoomToHeal
         expr: |-
@@ -3291,6 +3389,7 @@ groups:
         annotations:
           summary: 'The other Historicals have no room for the segments of a lost Historical.'
           description: '{{ $labels.druid_cluster }} has no room for the segments of a lost Historical.'
+          message: '{{ $labels.druid_cluster }} has no room for the segments of a lost Historical.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/NoRoomToHeal{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -3324,6 +3423,7 @@ groups:
         annotations:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailsOften
         expr: |-
@@ -3357,6 +3457,7 @@ groups:
         annotations:
           summary: 'A Historical fails again and again.'
           description: '{{ $labels.druid_cluster }} has a Historical that fails again and again: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical that fails again and again: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
@@ -3390,6 +3491,7 @@ groups:
         annotations:
           summary: 'A Historical is down.'
           description: '{{ $labels.druid_cluster }} has a Historical down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNotAnnounced
         expr: |-
@@ -3423,6 +3525,7 @@ groups:
         annotations:
           summary: 'A Historical runs, but is not announced.'
           description: '{{ $labels.druid_cluster }} has a Historical that is not announced: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical that is not announced: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NotAnnounced{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnreadable
         expr: |-
@@ -3456,6 +3559,7 @@ groups:
         annotations:
           summary: 'A Historical is ready, but fails queries of its segments.'
           description: '{{ $labels.druid_cluster }} has a Historical that fails queries: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical that fails queries: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnreadable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaQueriesTimeOut
         expr: |-
@@ -3489,6 +3593,7 @@ groups:
         annotations:
           summary: 'Queries time out at a Historical or a task.'
           description: '{{ $labels.druid_cluster }} has a Historical or a task at which queries time out: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical or a task at which queries time out: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/QueriesTimeOut{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeSlow
         expr: |-
@@ -3522,6 +3627,7 @@ groups:
         annotations:
           summary: 'A Historical is far slower than the others.'
           description: '{{ $labels.druid_cluster }} has a slow Historical: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a slow Historical: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NodeSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNewConnectionsFail
         expr: |-
@@ -3555,6 +3661,7 @@ groups:
         annotations:
           summary: 'A Historical accepts no new connection.'
           description: '{{ $labels.druid_cluster }} has a Historical that accepts no new connection: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical that accepts no new connection: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLookupMissing
         expr: |-
@@ -3588,6 +3695,7 @@ groups:
         annotations:
           summary: 'A Historical lacks a lookup that the others have.'
           description: '{{ $labels.druid_cluster }} has a Historical that lacks a lookup: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Historical that lacks a lookup: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/LookupMissing{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-broker
     rules:
@@ -3623,6 +3731,7 @@ groups:
         annotations:
           summary: 'No Broker serves.'
           description: '{{ $labels.druid_cluster }} has no serving Broker.'
+          message: '{{ $labels.druid_cluster }} has no serving Broker.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataQueriesFail
         expr: |-
@@ -3656,6 +3765,7 @@ groups:
         annotations:
           summary: 'Queries of real data fail through most Brokers.'
           description: '{{ $labels.druid_cluster }} fails queries of real data.'
+          message: '{{ $labels.druid_cluster }} fails queries of real data.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataQueriesFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceDown
         expr: |-
@@ -3689,6 +3799,7 @@ groups:
         annotations:
           summary: 'A data source can''t be queried through any Broker.'
           description: '{{ $labels.druid_cluster }} has a data source that can''t be queried{{ with $labels.datasource }}: {{ . }}{{ end }}.'
+          message: '{{ $labels.druid_cluster }} has a data source that can''t be queried{{ with $labels.datasource }}: {{ . }}{{ end }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNamedQueryFails
         expr: |-
@@ -3722,6 +3833,7 @@ groups:
         annotations:
           summary: 'A named query fails, or has a wrong answer.'
           description: '{{ $labels.druid_cluster }} has a named query that fails: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a named query that fails: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NamedQueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -3755,6 +3867,7 @@ groups:
         annotations:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailsOften
         expr: |-
@@ -3788,6 +3901,7 @@ groups:
         annotations:
           summary: 'A Broker fails again and again.'
           description: '{{ $labels.druid_cluster }} has a Broker that fails again and again: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that fails again and again: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoRedundancy
         expr: |-
@@ -3821,6 +3935,7 @@ groups:
         annotations:
           summary: 'Druid has no spare Broker.'
           description: '{{ $labels.druid_cluster }} has one serving Broker left.'
+          message: '{{ $labels.druid_cluster }} has one serving Broker left.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NoRedundancy{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
@@ -3854,6 +3969,7 @@ groups:
         annotations:
           summary: 'A Broker is down.'
           description: '{{ $labels.druid_cluster }} has a Broker down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNotReady
         expr: |-
@@ -3887,6 +4003,7 @@ groups:
         annotations:
           summary: 'A Broker runs but is not ready.'
           description: '{{ $labels.druid_cluster }} has a Broker that is not ready: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that is not ready: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NotReady{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaQueryFails
         expr: |-
@@ -3920,6 +4037,7 @@ groups:
         annotations:
           summary: 'A Broker says that it is ready, but fails a query.'
           description: '{{ $labels.druid_cluster }} has a Broker that fails queries: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that fails queries: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/QueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataServersUnreachable
         expr: |-
@@ -3953,6 +4071,7 @@ groups:
         annotations:
           summary: 'A Broker gets no rows from a Historical or a task.'
           description: '{{ $labels.druid_cluster }} has a Broker that gets no rows from a Historical or a task: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that gets no rows from a Historical or a task: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataServersUnreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNotAnnounced
         expr: |-
@@ -3986,6 +4105,7 @@ groups:
         annotations:
           summary: 'A Broker runs, but is not announced.'
           description: '{{ $labels.druid_cluster }} has a Broker that is not announced: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that is not announced: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NotAnnounced{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeSlow
         expr: |-
@@ -4019,6 +4139,7 @@ groups:
         annotations:
           summary: 'A Broker is far slower than the others.'
           description: '{{ $labels.druid_cluster }} has a slow Broker: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a slow Broker: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NodeSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNewConnectionsFail
         expr: |-
@@ -4052,6 +4173,7 @@ groups:
         annotations:
           summary: 'A Broker accepts no new connection.'
           description: '{{ $labels.druid_cluster }} has a Broker that accepts no new connection: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that accepts no new connection: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceFails
         expr: |-
@@ -4085,6 +4207,7 @@ groups:
         annotations:
           summary: 'A data source can''t be queried through a Broker.'
           description: '{{ $labels.druid_cluster }} has a Broker that fails queries of a data source: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that fails queries of a data source: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaViewDiverges
         expr: |-
@@ -4118,6 +4241,7 @@ groups:
         annotations:
           summary: 'A Broker and the Coordinator see different servers.'
           description: '{{ $labels.druid_cluster }} has a Broker that sees other servers than the Coordinator: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that sees other servers than the Coordinator: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/ViewDiverges{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-balancer
     rules:
@@ -4153,6 +4277,7 @@ groups:
         annotations:
           summary: 'The load balancer in front of the Brokers is down.'
           description: '{{ $labels.druid_cluster }} has a load balancer down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a load balancer down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/Down{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRoutesToDead
         expr: |-
@@ -4186,6 +4311,7 @@ groups:
         annotations:
           summary: 'Some requests through the load balancer fail.'
           description: '{{ $labels.druid_cluster }} has a load balancer through which some requests fail: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a load balancer through which some requests fail: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/RoutesToDead{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceFails
         expr: |-
@@ -4219,6 +4345,7 @@ groups:
         annotations:
           summary: 'A data source can''t be queried through a load balancer.'
           description: '{{ $labels.druid_cluster }} has a load balancer that fails queries of a data source: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a load balancer that fails queries of a data source: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSkewed
         expr: |-
@@ -4252,6 +4379,7 @@ groups:
         annotations:
           summary: 'A Broker gets no requests from the load balancer.'
           description: '{{ $labels.druid_cluster }} has a Broker that gets no requests from the load balancer: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Broker that gets no requests from the load balancer: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/Skewed{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSinglePoint
         expr: |-
@@ -4285,6 +4413,7 @@ groups:
         annotations:
           summary: 'The load balancer has only one address.'
           description: '{{ $labels.druid_cluster }} has only one load balancer address.'
+          message: '{{ $labels.druid_cluster }} has only one load balancer address.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/SinglePoint{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-router
     rules:
@@ -4320,6 +4449,7 @@ groups:
         annotations:
           summary: 'No Router answers queries.'
           description: '{{ $labels.druid_cluster }} has no Router that answers queries.'
+          message: '{{ $labels.druid_cluster }} has no Router that answers queries.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -4353,6 +4483,7 @@ groups:
         annotations:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailsOften
         expr: |-
@@ -4386,6 +4517,7 @@ groups:
         annotations:
           summary: 'A Router fails again and again.'
           description: '{{ $labels.druid_cluster }} has a Router that fails again and again: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Router that fails again and again: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
@@ -4419,6 +4551,7 @@ groups:
         annotations:
           summary: 'A Router is down.'
           description: '{{ $labels.druid_cluster }} has a Router down: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Router down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoLeaderRoute
         expr: |-
@@ -4452,6 +4585,7 @@ groups:
         annotations:
           summary: 'A Router does not reach a leader.'
           description: '{{ $labels.druid_cluster }} has a Router that does not reach a leader: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Router that does not reach a leader: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoLeaderRoute{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoBrokerRoute
         expr: |-
@@ -4485,6 +4619,7 @@ groups:
         annotations:
           summary: 'A Router does not pass queries to the Brokers.'
           description: '{{ $labels.druid_cluster }} has a Router that does not pass queries to the Brokers: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Router that does not pass queries to the Brokers: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoBrokerRoute{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceFails
         expr: |-
@@ -4518,6 +4653,7 @@ groups:
         annotations:
           summary: 'A data source can''t be queried through a Router.'
           description: '{{ $labels.druid_cluster }} has a Router that fails queries of a data source: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Router that fails queries of a data source: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeSlow
         expr: |-
@@ -4551,6 +4687,7 @@ groups:
         annotations:
           summary: 'A Router is far slower than the others.'
           description: '{{ $labels.druid_cluster }} has a slow Router: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a slow Router: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NodeSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNewConnectionsFail
         expr: |-
@@ -4584,6 +4721,7 @@ groups:
         annotations:
           summary: 'A Router accepts no new connection.'
           description: '{{ $labels.druid_cluster }} has a Router that accepts no new connection: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a Router that accepts no new connection: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-agent
     rules:
@@ -4619,6 +4757,7 @@ groups:
         annotations:
           summary: 'Some checks of a node can''t run.'
           description: '{{ $labels.druid_cluster }} has a node on which some checks can''t run: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a node on which some checks can''t run: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/TargetUnknown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNamedQueryRefused
         expr: |-
@@ -4652,6 +4791,7 @@ groups:
         annotations:
           summary: 'A named query checks nothing, because Druid refuses it.'
           description: '{{ $labels.druid_cluster }} has a named query that Druid refuses: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a named query that Druid refuses: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/NamedQueryRefused{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaVerdictUnknown
         expr: |-
@@ -4684,6 +4824,7 @@ groups:
         annotations:
           summary: 'A check has had no result for minutes, so a fault may be hidden.'
           description: '{{ $labels.druid_cluster }} has a check without a result.'
+          message: '{{ $labels.druid_cluster }} has a check without a result.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/VerdictUnknown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaAddressOfOthers
         expr: |-
@@ -4717,6 +4858,7 @@ groups:
         annotations:
           summary: 'A configured address is a proxy, not a Druid process.'
           description: '{{ $labels.druid_cluster }} has a configured address that is a proxy: {{ $labels.node }}.'
+          message: '{{ $labels.druid_cluster }} has a configured address that is a proxy: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/AddressOfOthers{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-agents
     rules:
@@ -4736,6 +4878,7 @@ groups:
         annotations:
           summary: 'druidwatch is alive.'
           description: '{{ $labels.node }} works. If this alert ends, the agent has stopped.'
+          message: '{{ $labels.node }} works. If this alert ends, the agent has stopped.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/Watchdog{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoAgent
         expr: |-
@@ -4747,6 +4890,7 @@ groups:
         annotations:
           summary: 'No druidwatch agent answers Prometheus.'
           description: 'Prometheus can scrape no agent, so it knows nothing about Druid. On an agent''s host, `systemctl status druidwatch` says why it stopped.'
+          message: 'Prometheus can scrape no agent, so it knows nothing about Druid. On an agent''s host, `systemctl status druidwatch` says why it stopped.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/NoAgent{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaAgentDown
         expr: |-
@@ -4765,6 +4909,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent does not answer Prometheus.'
           description: '{{ $labels.node }} can''t be scraped.'
+          message: '{{ $labels.node }} can''t be scraped.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/AgentDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaAgentStalled
         expr: |-
@@ -4782,6 +4927,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent answers but has stopped watching.'
           description: '{{ $labels.node }} has had no new results for more than a minute.'
+          message: '{{ $labels.node }} has had no new results for more than a minute.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/AgentStalled{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaClusterUnwatched
         expr: |-
@@ -4799,6 +4945,7 @@ groups:
         annotations:
           summary: 'A Druid cluster is no longer watched.'
           description: 'No agent watches {{ $labels.druid_cluster }}. It was watched within the last day.'
+          message: 'No agent watches {{ $labels.druid_cluster }}. It was watched within the last day.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/ClusterUnwatched{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaClusterUnwatched
         expr: |-
@@ -4816,6 +4963,7 @@ groups:
         annotations:
           summary: 'A Druid cluster is no longer watched.'
           description: 'No agent watches {{ $labels.druid_cluster }}. It was watched within the last day.'
+          message: 'No agent watches {{ $labels.druid_cluster }}. It was watched within the last day.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/ClusterUnwatched{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNotificationsFailing
         expr: |-
@@ -4836,6 +4984,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent can''t send alerts to an Alertmanager or a webhook.'
           description: '{{ $labels.node }} has alerts that an Alertmanager does not accept.'
+          message: '{{ $labels.node }} has alerts that an Alertmanager does not accept.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/NotificationsFailing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRoundsMissed
         expr: |-
@@ -4855,6 +5004,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent skips many of its checks.'
           description: '{{ $labels.node }} skipped more than 5 % of its checks.'
+          message: '{{ $labels.node }} skipped more than 5 % of its checks.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/RoundsMissed{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaResourcesExhausted
         expr: |-
@@ -4872,6 +5022,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent lacks the resources to run its checks.'
           description: '{{ $labels.node }} can''t run all its checks, so it may miss an outage. Its page says why.'
+          message: '{{ $labels.node }} can''t run all its checks, so it may miss an outage. Its page says why.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/ResourcesExhausted{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHistoryStopped
         expr: |-
@@ -4889,6 +5040,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent keeps no history.'
           description: '{{ $labels.node }} can''t write its history or its recording. It still watches.'
+          message: '{{ $labels.node }} can''t write its history or its recording. It still watches.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/HistoryStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaConfigurationStale
         expr: |-
@@ -4905,6 +5057,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent could not load its new configuration.'
           description: '{{ $labels.node }} still uses its old configuration. Its log says why.'
+          message: '{{ $labels.node }} still uses its old configuration. Its log says why.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/ConfigurationStale{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaPeerSilent
         expr: |-
@@ -4921,6 +5074,7 @@ groups:
         annotations:
           summary: 'A druidwatch agent does not answer its peer.'
           description: '{{ $labels.node }} does not answer another agent.'
+          message: '{{ $labels.node }} does not answer another agent.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/PeerSilent{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaCertificateExpiring
         expr: |-
@@ -4938,6 +5092,7 @@ groups:
         annotations:
           summary: 'A TLS certificate expires soon.'
           description: '{{ $labels.node }} needs a certificate that ends soon. Its page names it.'
+          message: '{{ $labels.node }} needs a certificate that ends soon. Its page names it.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-serving
     interval: 30s
