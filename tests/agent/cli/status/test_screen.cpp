@@ -82,6 +82,7 @@ TEST_CASE("the last line names the agent and its configuration") {
 TEST_CASE("an Alertmanager that refuses alerts is printed with its answer") {
     const auto screen = status_screen(
         view_of(clusters_answer(), R"({"taken": "2026-11-24T03:00:00.000Z", "alerts": [],
+        "webhooks": [],
         "alertmanagers": [{"url": "http://am1:9093", "waiting": 0, "error": ""},
                           {"url": "http://am2:9093", "waiting": 3, "error": "HTTP 404"}]})"),
         plain);

@@ -25,9 +25,10 @@ struct Scene : test::Stage {
 
     static std::string taken_at(int second) {
         return net::answer(fmt::format(
-            R"({{"agent":"watch2:19105","taken":"2026-11-24T08:15:{:02}.000Z","clusters":[
-                {{"name":"production","tiers":[{{"tier":"zookeeper","nodes":[{{"node":"zk1:2181",
-                "state":"up","last_answer_at":"2026-11-24T08:15:{:02}.000Z"}}]}}]}}]}})",
+            R"({{"agent":"watch2:19105","taken":"2026-11-24T08:15:{:02}.000Z","sends":[],
+                "clusters":[{{"name":"production","invariants":[],"tiers":[{{"tier":"zookeeper",
+                "nodes":[{{"node":"zk1:2181","state":"up",
+                "last_answer_at":"2026-11-24T08:15:{:02}.000Z"}}]}}]}}]}})",
             second, second));
     }
 
