@@ -45,7 +45,7 @@ class OneCommand(unittest.TestCase):
                                      env=self.environment, stderr=log)
         self.addCleanup(agent.wait)
         self.addCleanup(agent.terminate)
-        wait.until(lambda: "msg=watching" in self.log.read_text(), SOON, "the start")
+        wait.until(lambda: 'msg="watching"' in self.log.read_text(), SOON, "the start")
         return agent
 
     def test_a_fault_reaches_the_chat_and_a_reload_does_not_forget_its_node(self):
@@ -89,7 +89,7 @@ class OneCommand(unittest.TestCase):
         found = self.says(0, "discover", druid.routers[0], "--metadata.password-file=db.password", *self.to_chat)
         self.assertCountEqual(re.findall(r"host=(\S+) port=(\d+)", found), [(PRIMARY_HOST, str(port)), (STANDBY_HOST, str(port))], found)
         (file := self.lab.folder("elsewhere") / "found.yml").write_text(found)
-        self.assertRegex(self.says(0, "check", f"--config.file={file}"), "^DRUID OK.*1 database")
+        self.assertRegex(self.says(0, "check", f"--config.file={file}"), "^DRUID OK.*1 metadata store node")
         self.says(0, "test-alert", f"--config.file={file}")
 
     def test_discover_finds_the_standby_of_postgresql(self):
