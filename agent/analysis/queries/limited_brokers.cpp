@@ -88,13 +88,20 @@ std::vector<UnusableData> gaps_of_limited_brokers(const ClusterView& view, Monot
     const auto brokers = limited_brokers(*view.druid);
     std::vector<UnusableData> gaps;
     if (brokers.empty()) return gaps;
+    // The last run may still have counted a tier that left just before the agent's start.
+    const bool may_count_from_before_start =
+        !data.changed_at && !data.is_last_run_current && now - view.started.mono < 2min;
     for (const auto& [name, source] : data.sources) {
         const auto since = source.replicated_at.value_or(Monotonic{});
         const auto sizes = data.tier_sizes(since);
         for (const auto& [rule, broker] : usable_rules(name, data, brokers)) {
             const auto missing = missing_replicas_of(rule, source);
-            if (broker.empty() || missing == 0) continue;
+            if (broker.empty()) continue;
             const auto left = replicas_left(rule, sizes);
+            if (missing == 0) {
+                if (left == 0 && may_count_from_before_start) gaps.push_back({name, broker});
+                continue;
+            }
             // An agent without a past sees only that replicas are missing.
             if (left == 1 && !source.replicated_at && source.missing_replicas > 0 && missing > 0)
                 gaps.push_back({name, broker});
