@@ -185,11 +185,17 @@ void Replay::take_clusters(const std::function<void(Cluster&, Cluster*)>& begin)
     std::list<Cluster> clusters;
     for (const auto& described : config_->clusters) {
         auto& cluster = clusters.emplace_back(described, *config_, now_);
-        const auto old = std::ranges::find_if(
-            clusters_, [&](const Cluster& one) { return one.described.name == described.name; });
-        begin(cluster, old == clusters_.end() ? nullptr : &*old);
+        begin(cluster, find(described.name));
     }
     clusters_ = std::move(clusters);
+    by_name_.clear();
+    for (auto& cluster : clusters_) by_name_.emplace(cluster.described.name, &cluster);
+    idle_until_ = Monotonic::min();
+}
+
+Replay::Cluster* Replay::find(std::string_view name) const {
+    const auto found = by_name_.find(name);
+    return found == by_name_.end() ? nullptr : found->second;
 }
 
 void Replay::play(const Frame& frame, WallTime until) {
@@ -200,14 +206,14 @@ void Replay::play(const Frame& frame, WallTime until) {
         advance(at);
         const auto* pause = std::get_if<watch::Pause>(std::get_if<watch::Input>(&recorded.what));
         if (pause && recorded.cluster.empty()) skip(recorded.at + pause->length);
-        const auto its = std::ranges::find_if(
-            clusters_, [&](const Cluster& one) { return one.described.name == recorded.cluster; });
-        if (its == clusters_.end()) continue;
+        auto* its = find(recorded.cluster);
+        if (!its) continue;
         if (pause) {
             its->pause(now_, recorded.at.mono + pause->length);
         } else {
             its->take(recorded, at, now_);
         }
+        if (pause || its->due) idle_until_ = Monotonic::min();
     }
     advance(frame.at.wall > until ? frame.at + (until - frame.at.wall) : frame.at);
 }
@@ -217,6 +223,7 @@ void Replay::play(const Frame& frame, WallTime until) {
 void Replay::skip(Instant to) {
     for (auto& cluster : clusters_) cluster.pause(now_, to.mono);
     for (auto& cluster : clusters_) evaluate(cluster, to);
+    idle_until_ = Monotonic::min();
     now_ = to;
 }
 
@@ -224,17 +231,22 @@ void Replay::skip(Instant to) {
 void Replay::advance(Instant to) {
     if (to.mono <= now_.mono) return;
     if (to.mono > now_.mono + longest_gap) return skip(to);
+    if (to.mono > idle_until_) evaluate_until(to);
+    now_ = to;
+}
+
+void Replay::evaluate_until(Instant to) {
     for (auto& cluster : clusters_) {
         if (cluster.due && now_.mono >= cluster.paused_until && !collects_answers(cluster))
             evaluate(cluster, now_);
     }
-    for (;;) {
+    while (!clusters_.empty()) {
         const auto next = std::ranges::min_element(clusters_, {}, &Cluster::evaluate_again_at);
-        if (next == clusters_.end() || next->evaluate_again_at >= to.mono) break;
+        idle_until_ = next->evaluate_again_at;
+        if (idle_until_ >= to.mono) break;
         if (!next->due && is_quiet(*next)) continue;
         evaluate(*next, to + (std::max(next->evaluate_again_at, now_.mono) - to.mono));
     }
-    now_ = to;
 }
 
 /// Whether the new answers of a large cluster wait for those that follow, as they do in the agent.

@@ -52,7 +52,9 @@ class Replay {
     struct Cluster;
 
     void skip(Instant to);
+    Cluster* find(std::string_view name) const;
     void advance(Instant to);
+    void evaluate_until(Instant to);
     bool collects_answers(Cluster& cluster) const;
     bool is_quiet(Cluster& cluster) const;
     void evaluate(Cluster& cluster, Instant now);
@@ -66,6 +68,9 @@ class Replay {
     std::string version_;
     std::shared_ptr<const config::Config> config_;
     std::list<Cluster> clusters_;
+    std::map<std::string_view, Cluster*> by_name_;
+    /// No evaluation is due before it. Without this, each answer would go over all clusters.
+    Monotonic idle_until_ = Monotonic::min();
     Instant now_;
 };
 
