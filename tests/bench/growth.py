@@ -41,13 +41,14 @@ Costs = dict[str, Cost]
 
 
 def run(*words: object) -> Cost:
-    """Runs a command. Exit status 1 is a warning of `check`, `audit` or `status`; all other commands then print only an error."""
+    """Runs a command. The exit status of `check`, `audit` and `status` also tells of warnings."""
     # The peak of a direct child would include the memory of this program.
     with tempfile.NamedTemporaryFile("r") as peak, subprocess.Popen(
-            ["time", "-qf%M", "-o", peak.name, default_binary(), *map(str, words)], stdout=subprocess.PIPE, text=True) as process:
+            ["time", "-qf%M", "-o", peak.name, default_binary(), *map(str, words)], stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, text=True) as process:
         text = process.stdout.read() if process.stdout else ""
         _, status, usage = os.wait4(process.pid, 0)
-        if status != 0 and not (text and words[0] in {"check", "audit", "status"}):
+        if status != 0 and (text.startswith("druidwatch: ") or words[0] not in {"check", "audit", "status"}):
             sys.exit(f"{words} has failed:\n{text[:1000]}")
         return Cost(usage.ru_utime + usage.ru_stime, int(peak.read()) * 1024 / 1e6)
 
@@ -83,10 +84,12 @@ class Watched:
 
         return self.measure(work)
 
+    def past_moment(self) -> Costs:
+        return {"past moment": self.command("status", f"--at={RECORDING_WRITTEN_EVERY}s")}
+
     def common_costs(self) -> Costs:
         costs = {"the agent's start": self.start, "status": self.command("status"),
                  **{path: self.request(path) for path in ("/metrics", "/api/v1/clusters", "/api/v1/state")},
-                 "past moment": self.command("status", f"--at={RECORDING_WRITTEN_EVERY}s"),
                  "record": self.command("record", f"--out={self.storage}/saved"),
                  "record --anonymous": self.command("record", "--anonymous", f"--out={self.storage}/anonymous")}
         return costs | {"replay": run("replay", self.storage / "saved")}
@@ -95,7 +98,7 @@ class Watched:
 def with_nodes(lab: Lab, size: int, seconds: int) -> Costs:
     druid = WideCluster(lab, brokers=size * 3 // 13, historicals=size * 10 // 13)
     watched = Watched(lab, [druid.described()], seconds)
-    costs = watched.common_costs() | {"roll --dry-run": watched.command("roll", "--dry-run")}
+    costs = watched.common_costs() | watched.past_moment() | {"roll --dry-run": watched.command("roll", "--dry-run")}
     watched.agent.terminate()
     file = f"--config.file={watched.config}"
     return costs | {"ok-to-stop --plan": run("ok-to-stop", "--plan", file), "audit": run("audit", file), "check": run("check", file),
@@ -111,10 +114,12 @@ def with_data_sources(lab: Lab, size: int, seconds: int) -> Costs:
                "loadstatus?full": {"_default_tier": dict.fromkeys(names, 0)}, "metadata/datasources": names,
                "datasources?simple": [{"name": name, "properties": {"tiers": tiers, "segments": segments}} for name in names]}
     druid.facts["answers"] |= {f"{API['coordinator']}/{path}": plain(200, json.dumps(body)) for path, body in answers.items()}
-    return Watched(lab, [druid.described()], seconds).common_costs()
+    watched = Watched(lab, [druid.described()], seconds)
+    return watched.common_costs() | watched.past_moment()
 
 
 def with_clusters(lab: Lab, size: int, seconds: int) -> Costs:
+    """Without a past moment, because 3000 masters are above its limit in docs/limits.md."""
     masters = scale.Masters(lab, "masters").start().await_ready()
     watched = Watched(lab, contest.describe_clusters(scale.clusters_of(size * 10, masters.port)), seconds)
     file = f"--config.file={watched.config}"
