@@ -60,20 +60,27 @@ class DemoPictures(unittest.TestCase):
                 page.run(NOTE_MARKED)
                 processes = {master: master.process.pid for master in cluster.masters}
                 try:
-                    expected = self.check(name, cluster, agent, page)
+                    expected = self.check(name, cluster, agent, page) | self.marked_on_the_way(name, cluster)
+                    self.assert_marked_only(expected | self.restarted(processes), page)
                 finally:
                     self.save_screenshots(name, page)
                     cluster.repair()
                 self.await_calm(agent, page)
-                marked = page.run("seen.marked")
-                # A master was down if the fault or its repair has restarted it, as after each bad recovery of Druid 33.
-                expected = expected | {self.names.node(master.port) for master, pid in processes.items() if master.process.pid != pid}
-                if name in STOPS_QUORUM:
-                    expected |= {"ZooKeeper"}  # the group is marked while its members elect
-                if name == "two-leaders":
-                    expected |= {self.names.node(member.port) for member in cluster.zookeepers}
-                self.assertEqual({node: alerts for node, alerts in marked.items() if node not in expected}, {})
+                expected |= self.restarted(processes)
+                self.assert_marked_only(expected, page)
                 self.assertEqual(self.marked_in_incidents(agent, page) - expected, set())
+
+    def marked_on_the_way(self, name, cluster):
+        """The group of ZooKeeper is marked while its members elect."""
+        members = {self.names.node(member.port) for member in cluster.zookeepers} if name == "two-leaders" else set()
+        return {"ZooKeeper", *members} if name in STOPS_QUORUM else set()
+
+    def restarted(self, processes):
+        """A master was down if the fault or its repair has restarted it, as after each bad recovery of Druid 33."""
+        return {self.names.node(master.port) for master, pid in processes.items() if master.process and master.process.pid != pid}
+
+    def assert_marked_only(self, expected, page):
+        self.assertEqual({node: alerts for node, alerts in page.run("seen.marked").items() if node not in expected}, {})
 
     def await_calm(self, agent, page):
         wait.until(lambda: agent.clusters()[0]["stands"] and not page.run(MARKED), 240, "all is well", poll=1)
