@@ -34,10 +34,10 @@ class Registration:
         self._session.end()
 
     def _keep_alive(self):
+        """As a real client, it also pings while a request waits for its answer."""
         while not self._closed.wait(PING_SECONDS):
             try:
-                with self._busy:
-                    self._session.ping()
+                self._session.ping()
             except OSError:
                 return  # ZooKeeper has ended
 
