@@ -17,7 +17,7 @@ set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)
 
 # The rest of the library druidwatch_cli needs the real network.
 set(check first_view gap_text nagios terminal roll/agent_link roll/roll roll/steps
-          discover/address discover/conf_folder discover/draft discover/java_properties discover/members
+          discover/address discover/conf_folder discover/database_nodes discover/draft discover/java_properties discover/members
           discover/search discover/tree discover/suggested_limits discover/suggested_queries discover/trial discover/yaml)
 list(TRANSFORM check REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/cli/\\0.cpp")
 set_source_files_properties(${check} PROPERTIES UNITY_GROUP commands)
@@ -29,6 +29,7 @@ target_compile_definitions(simulate PRIVATE DRUIDWATCH_SOURCES="${PROJECT_SOURCE
 target_link_libraries(simulate PRIVATE druidwatch_exporters Boost::program_options)
 if(TARGET PkgConfig::jemalloc)
   target_link_libraries(simulate PRIVATE PkgConfig::jemalloc)
+  target_compile_definitions(simulate PRIVATE DRUIDWATCH_JEMALLOC)
 endif()
 apply_common_options(simulate)
 

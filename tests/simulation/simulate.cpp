@@ -4,6 +4,7 @@
 #include <boost/program_options.hpp>
 #include <fmt/format.h>
 
+#include "simulation/new_names.hpp"
 #include "simulation/promises.hpp"
 #include "simulation/runs.hpp"
 #include "simulation/scenario/faults.hpp"
@@ -40,13 +41,14 @@ options::options_description flags() {
         ("jobs", number(std::max(1U, std::thread::hardware_concurrency())),
          "how many to play at once")  //
         ("usual-percent", options::value<double>()->default_value(0),
-         "accept mistakes in this share of the seeds")                          //
-        ("fail-fast", "stop at the first failure")                              //
-        ("promises", "check the promised times of alerts")                      //
-        ("discover", "let the seeds draw healthy clusters for `discover`")      //
-        ("secrets", "put secrets into the answers of the seeds' servers")       //
-        ("other-holds", "check that holds and flap damping change no verdict")  //
-        ("odd-answers", "let Druid fail each request of the agent alone")       //
+         "accept mistakes in this share of the seeds")                             //
+        ("fail-fast", "stop at the first failure")                                 //
+        ("promises", "check the promised times of alerts")                         //
+        ("discover", "let the seeds draw healthy clusters for `discover`")         //
+        ("secrets", "put secrets into the answers of the seeds' servers")          //
+        ("other-holds", "check that holds and flap damping change no verdict")     //
+        ("odd-answers", "let Druid fail each request of the agent alone")          //
+        ("new-names", "check that memory levels off while names change for days")  //
         ("visitors", "count what /probe and ok-to-stop cost Druid");
     return known;
 }
@@ -76,6 +78,7 @@ bool run(const options::variables_map& given) {
     if (given.contains("other-holds"))
         return play_with_other_holds(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("odd-answers")) return play_odd_answers(run_options, std::cout);
+    if (given.contains("new-names")) return check_new_names(std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
     if (given.contains("print") || given.contains("story")) {
         const bool tells_story = given.contains("story");

@@ -28,6 +28,9 @@ struct Request {
 
 /// Also of the load balancer.
 HttpAnswer answer_of_druid(World& world, const Server& server, Request& request);
+/// The same, but each data source has `World::suffix_of_names`, also in the ids of its supervisor,
+/// its tasks and its segments. The supervisors with an earlier suffix were terminated.
+HttpAnswer answer_with_new_names(World& world, const Server& server, Request& request);
 /// nullopt unless this is the request of `Setup::odd_request`.
 HttpAnswer odd_answer_to(const World& world, const Request& request);
 /// For the paths below /druid/v2/datasources/events.

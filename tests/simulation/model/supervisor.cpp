@@ -28,7 +28,7 @@ void Supervisor::step(Time now, const Election::Master* leader, const Worker& wo
     const bool can_store = without_database_.of(!has_database, now) < reads_without_database;
     if (is_kafka_frozen) return;
     if (!is_producer_idle) ++rows_;
-    written_at_.resize(static_cast<std::size_t>(rows_), now);
+    written_at_.resize(static_cast<std::size_t>(rows_ - published_), now);
     ++steps_;
     if (has_task() && !is_task_held_ && can_store) {
         if (readable_rows() > 0) last_read_ = now;
@@ -64,7 +64,10 @@ seconds Supervisor::time_left(Time now) const {
 void Supervisor::end_task(bool publishes) {
     if (!std::exchange(task_began_, std::nullopt) || position_ == published_) return;
     failures_ = publishes ? 0 : failures_ + 1;
-    if (publishes) published_ = position_;
+    if (publishes) {
+        written_at_.erase(written_at_.begin(), written_at_.begin() + (position_ - published_));
+        published_ = position_;
+    }
     position_ = published_;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <utility>
 
 #include "simulation/model/election.hpp"
@@ -100,7 +101,7 @@ class Supervisor {
     std::int64_t position() const { return position_; }
     /// For how long the oldest unread row has been in the stream.
     milliseconds lag(Time now) const {
-        return has_waiting_rows() ? now - written_at_[static_cast<std::size_t>(position_)] : 0ms;
+        return has_waiting_rows() ? now - *(written_at_.begin() + (position_ - published_)) : 0ms;
     }
     Time last_read() const { return last_read_; }
     const Rows& rows_of_task() const { return rows_of_task_; }
@@ -132,8 +133,8 @@ class Supervisor {
     void end_task(bool publishes);
     void step_task(Time now, bool can_start, const Worker& worker);
 
-    std::int64_t rows_ = 0;         ///< one for each step of the world
-    std::vector<Time> written_at_;  ///< of each row
+    std::int64_t rows_ = 0;        ///< one for each step of the world
+    std::deque<Time> written_at_;  ///< of each row that is not published
     Time last_read_{0};
     std::int64_t position_ = 0;
     std::int64_t published_ = 0;

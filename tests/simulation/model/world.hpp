@@ -65,6 +65,8 @@ class World {
     Databases databases;
     Druid druid;
     std::vector<Pod> pods;
+    std::string deleted_pod;      ///< the name of the last one
+    std::string suffix_of_names;  ///< of data sources; only `check_new_names` sets these two
     /// If it is set, it takes the place of the elections, and of the state of some processes.
     std::optional<Capture> capture;
     Time now{0};

@@ -18,16 +18,23 @@ class HttpClient::Impl {
 
     explicit Impl(Loop& loop) : loop_(loop) {}
 
-    Origin& origin_of(std::string_view url) {
+    /// A request in progress keeps its origin after `forget`.
+    std::shared_ptr<Origin> origin_of(std::string_view url) {
         const auto known = origins_.find(without_path(url));
         if (known != origins_.end()) return known->second;
         // An announced name may give no valid URL. No server of the model has the empty name.
-        Origin origin{endpoint_of_url(url).value_or(Endpoint{})};
+        auto origin = std::make_shared<Origin>(Origin{endpoint_of_url(url).value_or(Endpoint{})});
         return origins_.emplace(without_path(url), std::move(origin)).first->second;
     }
 
+    void forget(const std::string& url) {
+        origin_of(url)->on_lost = nullptr;
+        origins_.erase(std::string(without_path(url)));
+    }
+
     static Task<Result<HttpResponse>> send(std::shared_ptr<Impl> self, HttpRequest request) {
-        auto& origin = self->origin_of(request.url);
+        const auto kept = self->origin_of(request.url);
+        auto& origin = *kept;
         const auto asked = self->loop_.now();
         const auto& host = origin.endpoint.host;
         const bool is_of_cluster =
@@ -132,8 +139,10 @@ class HttpClient::Impl {
             if (!exchange.is_kept.has_value())
                 exchange.is_kept = world.keeps_request &&
                                    world.keeps_request(server, path, exchange.at_server.body);
-            return *exchange.is_kept ? std::nullopt
-                                     : answer_of_druid(world, server, exchange.at_server);
+            if (*exchange.is_kept) return std::nullopt;
+            return world.suffix_of_names.empty()
+                       ? answer_of_druid(world, server, exchange.at_server)
+                       : answer_with_new_names(world, server, exchange.at_server);
         }
         if (!path.contains("watch=true"))
             return simulation::http(
@@ -141,6 +150,11 @@ class HttpClient::Impl {
                 fmt::format(R"({{"metadata":{{"resourceVersion":"{}"}},"items":[{}]}})",
                             world.version(), fmt::join(objects_of_kubernetes(world, path), ",")));
         if (std::exchange(exchange.version, world.version()) != world.version()) {
+            if (!world.deleted_pod.empty() && path.contains("/pods?"))
+                exchange.request.take_body(fmt::format(
+                    R"({{"type":"DELETED","object":{{"metadata":{{"name":"{}","resourceVersion":"{}"}}}}}})"
+                    "\n",
+                    world.deleted_pod, world.version()));
             for (const auto& object : objects_of_kubernetes(world, path))
                 exchange.request.take_body(R"({"type":"MODIFIED","object":)" +
                                            world.secrets.in_body(object) + "}\n");
@@ -151,14 +165,14 @@ class HttpClient::Impl {
     void notice_closed_connections() {
         for (auto& [name, origin] : origins_) {
             const auto closed = std::erase_if(
-                origin.idle, [&](const auto& one) { return network_.is_closed(one); });
-            if (closed > 0 && origin.on_lost) origin.on_lost(Loss::unexpected);
+                origin->idle, [&](const auto& one) { return network_.is_closed(one); });
+            if (closed > 0 && origin->on_lost) origin->on_lost(Loss::unexpected);
         }
     }
 
     Loop& loop_;
     Network& network_ = *Network::current;
-    std::map<std::string, Origin, std::less<>> origins_;
+    std::map<std::string, std::shared_ptr<Origin>, std::less<>> origins_;
     Network::Watch watch_{network_, [this] { notice_closed_connections(); }};
 };
 
@@ -171,12 +185,9 @@ Task<Result<HttpResponse>> HttpClient::send(HttpRequest request) {
 }
 
 void HttpClient::watch_connection(std::string origin, std::function<void(Loss)> on_lost) {
-    impl_->origin_of(origin).on_lost = std::move(on_lost);
+    impl_->origin_of(origin)->on_lost = std::move(on_lost);
 }
 
-void HttpClient::forget(const std::string& origin) {
-    impl_->origin_of(origin).on_lost = nullptr;
-    impl_->origin_of(origin).idle.clear();
-}
+void HttpClient::forget(const std::string& origin) { impl_->forget(origin); }
 
 }  // namespace druidwatch::net
