@@ -1,5 +1,7 @@
 #include "cluster/known_spares.hpp"
 
+#include <set>
+
 #include "base/endpoint.hpp"
 
 namespace druidwatch::cluster {
@@ -46,6 +48,24 @@ void restore(ClusterView& view, const KnownSpares& known) {
     if (!view.zookeeper) return;
     for (const auto& name : known.announced)
         view.zookeeper->announced_once.edit().try_emplace(name, false);
+}
+
+void forget_unwatched_names(ClusterView& view) {
+    std::set<std::string> gone;
+    for (const auto& [name, is_announced] : *view.zookeeper->announced_once) {
+        if (!is_announced) gone.insert(name);
+    }
+    if (gone.empty()) return;
+    for (const auto& [worker, seen] : view.last_seen->workers)
+        gone.erase(one_name_of_address(worker));
+    if (view.druid) {
+        for_each_process_kind(*view.druid, [&](const auto& nodes) {
+            for (const auto& node : nodes) {
+                for (const auto& name : names_in_zookeeper(node)) gone.erase(name);
+            }
+        });
+    }
+    for (const auto& name : gone) view.zookeeper->announced_once.edit().erase(name);
 }
 
 void accept_missing_spares(ClusterView& view, Monotonic now) {

@@ -21,6 +21,10 @@ KnownSpares known_spares(const ClusterView& view);
 /// Call it before the first answer.
 void restore(ClusterView& view, const KnownSpares& known);
 
+/// Forgets the ended announcements of processes that the agent does not watch, or no longer. On
+/// Kubernetes, each new pod and each task has a new address.
+void forget_unwatched_names(ClusterView& view);
+
 /// Stops expecting what is missing now, and has no time of its own: workers, the pods of Routers,
 /// and the old announcement of a process that answers.
 void accept_missing_spares(ClusterView& view, Monotonic now);

@@ -2,6 +2,7 @@
 
 #include "cluster/all_checks.hpp"
 #include "cluster/data/count_schedule.hpp"
+#include "cluster/known_spares.hpp"
 #include "cluster/metadata/druid_sessions.hpp"
 #include "cluster/queries/record_tries.hpp"
 #include "cluster/windows/record_outcome.hpp"
@@ -207,8 +208,10 @@ struct AnswerRecorder {
         effects.leader_in_doubt = ensemble.latch_of(role).record(seen);
         return effects.leader_in_doubt;
     }
-    static bool record(ZooKeeperView& ensemble, const Check<ZooKeeperView, Announcements>&,
-                       const Observation<Announcements>& seen) {
+    bool record(ZooKeeperView& ensemble, const Check<ZooKeeperView, Announcements>&,
+                const Observation<Announcements>& seen) const {
+        // Without any name, the ensemble would look like one that has never had Druid.
+        if (seen.answer && !seen.answer->processes.empty()) forget_unwatched_names(view);
         return ensemble.record_announcements(seen);
     }
 

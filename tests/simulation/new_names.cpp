@@ -12,13 +12,13 @@ namespace druidwatch::simulation {
 
 namespace {
 
-/// The history keeps events for a little more than a day, so the third day is the first full one.
-constexpr std::size_t days = 4;
+/// The agent keeps some names for two days, and the history keeps their alerts for one more.
+constexpr std::size_t days = 5;
 constexpr milliseconds renamed_every = 5min;
 constexpr std::size_t renames_of_a_day = 24h / renamed_every;
 
-/// Less than one `std::string` for each time that the names change.
-constexpr std::size_t most_growth_of_a_day = renames_of_a_day * sizeof(std::string);
+/// In bytes. One name that stays in a `std::set` at each change takes more.
+constexpr std::size_t most_growth_of_a_day = renames_of_a_day * 60;
 
 /// Of the whole process. The model keeps no past, so only the agent can grow.
 std::size_t bytes_in_use() {

@@ -38,7 +38,8 @@ void BatchTasks::take(const TaskList& list,
         if (!task.has_ended() || !task.brings_rows()) continue;
         ended_.insert(task.id);
         if (before.contains(task.id)) continue;
-        if (task.state == TaskState::succeeded && has_written_segments(task)) note_success(task);
+        if (task.state == TaskState::succeeded && has_written_segments(task))
+            note_success(task, now);
         // A first task that fails shows nothing: its user may still be writing the spec.
         if (task.state == TaskState::failed &&
             (has_segments(task.data_source) || have_succeeded_.contains(task.data_source)))
@@ -47,7 +48,7 @@ void BatchTasks::take(const TaskList& list,
     forget_old(has_segments, now);
 }
 
-void BatchTasks::note_success(const ListedTask& task) {
+void BatchTasks::note_success(const ListedTask& task, Monotonic now) {
     const auto its_worker = workers_.extract(task.worker);
     // An empty name may stand for the same worker.
     for (auto& [name, other] : workers_) other.do_other_workers_succeed |= !task.worker.empty();
@@ -57,12 +58,14 @@ void BatchTasks::note_success(const ListedTask& task) {
             failing_by_themselves_.insert(one.task.data_source);
     }
     failing_by_themselves_.erase(task.data_source);
-    have_succeeded_.insert(task.data_source);
+    have_succeeded_[task.data_source] = now;
     failed_jobs_.clear();
 }
 
 void BatchTasks::note_failure(const ListedTask& task, Monotonic now) {
     workers_[task.worker].failed.push_back({task, now});
+    if (const auto known = have_succeeded_.find(task.data_source); known != have_succeeded_.end())
+        known->second = now;
     // Druid repeats a subtask, so its job may still succeed.
     if (!task.is_subtask()) failed_jobs_.push_back({task, now});
 }
@@ -76,8 +79,8 @@ void BatchTasks::forget_old(const std::function<bool(const std::string&)>& has_s
     shorten(failed_jobs_);
     for (auto& [name, worker] : workers_) shorten(worker.failed);
     std::erase_if(workers_, [](const auto& one) { return one.second.failed.empty(); });
-    if (have_succeeded_.size() > 10 * most_kept)
-        std::erase_if(have_succeeded_, std::not_fn(has_segments));
+    std::erase_if(have_succeeded_,
+                  [&](const auto& one) { return now - one.second > 2 * kept_for; });
     std::erase_if(failing_by_themselves_, std::not_fn(has_segments));
 }
 

@@ -47,7 +47,7 @@ class BatchTasks {
         bool do_other_workers_succeed = false;  ///< since the first of these
     };
 
-    void note_success(const ListedTask& task);
+    void note_success(const ListedTask& task, Monotonic now);
     void note_failure(const ListedTask& task, Monotonic now);
     void forget_old(const std::function<bool(const std::string&)>& has_segments, Monotonic now);
     std::optional<Trouble> trouble_among(const FailedTasks& tasks, Monotonic now) const;
@@ -56,7 +56,7 @@ class BatchTasks {
     FailedTasks failed_jobs_;                ///< since the last job has succeeded
     std::map<std::string, Worker> workers_;  ///< those with failures; pods have an empty name
     // Names of data sources.
-    std::set<std::string> have_succeeded_;
+    std::map<std::string, Monotonic> have_succeeded_;  ///< with the time of their last task
     /// Their last task has failed on a worker that has then run another job well.
     std::set<std::string> failing_by_themselves_;
 };

@@ -107,7 +107,8 @@ struct ZooKeeperView {
         config_node;                   ///< /zookeeper/config, which every version since 3.5 has
     std::array<RoleLatch, 2> latches;  ///< by Role
     ObservationHistory<Announcements> announcements;
-    /// host:port of all that were ever announced, and whether the last answer has them.
+    /// host:port of all that were announced, and whether the last answer has them. A name that is
+    /// gone stays while the agent watches its process.
     CopyOnWrite<std::map<std::string, bool>> announced_once{std::map<std::string, bool>()};
     std::string base_path;  ///< the znode below which Druid's nodes are looked for
 
