@@ -149,10 +149,10 @@ TEST_CASE("the board may publish after the server is gone") {
 
 TEST_CASE("the error for an address in use names it and says what to do") {
     Served served;
-    const auto taken = "127.0.0.1:" + std::to_string(served.server.listening().front().port);
-    for (const auto& address : {taken, std::string("192.0.2.1:0")}) {
-        WebServer second({.listen_addresses = {parse_endpoint(address).value()}}, served.board);
-        CHECK_THROWS_WITH(second.start(), Contains("cannot listen on " + address) &&
+    const Endpoint taken{"127.0.0.1", served.server.listening().front().port};
+    for (const auto& address : {taken, Endpoint{"192.0.2.1", 0}}) {
+        WebServer second({.listen_addresses = {address}}, served.board);
+        CHECK_THROWS_WITH(second.start(), Contains("cannot listen on " + to_string(address)) &&
                                               Contains("--web.listen-address"));
         if (address == taken) {
             CHECK_THROWS_WITH(second.start(), Contains("Is another druidwatch running?"));
