@@ -7,6 +7,8 @@ _druidwatch() {
     local configured="--config.file= --config.check --config.syntax-only"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
     local searching="--http.config.file= --cluster.name="
+    local webhook="--webhook.url-file= --webhook.format="
+    local login="--metadata.user= --metadata.password-file="
     local asking="--url= --user= --http.config.file= --format="
     local command=run each flag
 
@@ -19,7 +21,8 @@ _druidwatch() {
     [[ $before == "=" ]] && flag=${COMP_WORDS[COMP_CWORD-2]}
     [[ $before == --* && $word != -* && -z $flag ]] && flag=$before
     case $flag in
-        --config.file | --web.config.file | --http.config.file | --out | --disable-worker | --enable-worker | --switchover)
+        --config.file | --web.config.file | --http.config.file | --out | --disable-worker | --enable-worker | --switchover | \
+            --webhook.url-file | --metadata.password-file)
             compopt -o filenames
             mapfile -t COMPREPLY < <(compgen -f -- "$word")
             return ;;
@@ -29,6 +32,7 @@ _druidwatch() {
             mapfile -t COMPREPLY < <(compgen -W "$formats" -- "$word")
             return ;;
         --rules.format) mapfile -t COMPREPLY < <(compgen -W "prometheus alertmanager kubernetes" -- "$word"); return ;;
+        --webhook.format) mapfile -t COMPREPLY < <(compgen -W "slack mattermost discord google_chat teams alertmanager" -- "$word"); return ;;
         --log.level) mapfile -t COMPREPLY < <(compgen -W "debug info warn error" -- "$word"); return ;;
         --log.format) mapfile -t COMPREPLY < <(compgen -W "logfmt json" -- "$word"); return ;;
         --web.listen-address | --web.external-url | --web.route-prefix | --url | --timeout | --cluster.name | --rules.runbooks | --at | --from | --to) return ;;
@@ -36,11 +40,11 @@ _druidwatch() {
 
     local words=$every
     case $command in
-        run) words+=" $configured $searching $served" ;;
+        run) words+=" $configured $searching $served $webhook $login" ;;
         check) words+=" $configured $searching --timeout=" ;;
         status) words+=" $asking --watch --at=" ;;
         audit) words+=" $configured $searching --format=" ;;
-        discover) words+=" $searching" ;;
+        discover) words+=" $searching $webhook $login" ;;
         drill) words+=" $asking --timeout=" ;;
         report) words+=" $asking --from= --to= --cluster.name= --objective=" ;;
         replay) words+=" --url= --user= --config.file= --http.config.file= --format= --from= --to=" ;;
@@ -48,7 +52,7 @@ _druidwatch() {
         ok-to-stop) words+=" --config.file= --url= --user= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
         roll) words+=" --url= --user= $searching --host= --zone= --for= --reason= --wait= --accept= --kind= --by-host --disable-worker= --enable-worker= --switchover= --dry-run" ;;
         maintenance) words+=" $asking --cluster.name= --host= --zone= --alert= --for= --reason= --until-back --end --all --accept-loss" ;;
-        test-alert) words+=" --config.file= --cluster.name= --severity= --largest" ;;
+        test-alert) words+=" --config.file= --cluster.name= --severity= --largest $webhook" ;;
         runbook) words+=" --url= --user= $searching" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
     esac
