@@ -51,3 +51,4 @@ set_tests_properties(simulation simulation_from_seeds simulation_odd_answers sim
 # `scripts/test` plays the written scenarios. The generated ones are left to `scripts/test --rest`.
 list(REMOVE_ITEM simulations simulation_files simulation_promises simulation_scenarios)
 set_property(TEST ${simulations} APPEND PROPERTY LABELS rest)
+set_tests_properties(${simulations} PROPERTIES TIMEOUT 2400)  # there, they get only the CPU time that other tests leave
