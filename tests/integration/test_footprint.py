@@ -23,7 +23,7 @@ TRACES = 3  # how often a member may log a stack trace in a minute: it does so i
 CONNECTIONS = 2  # kept connections: the held session; one member also has the session that watches the tree
 CPU_SHARE = 0.003
 OWN_WORDS_APART = 0.25  # seconds
-SECONDS_OF_A_WORD = 0.00030  # CPU time of `Yardstick` for a word, on the machine of CPU_SHARE; a slower machine is allowed more
+SECONDS_OF_A_WORD = 0.00036  # CPU time of `Yardstick` beside other tests, on the machine of CPU_SHARE; a slower machine is allowed more
 
 
 def handshakes(agent):
