@@ -60,7 +60,7 @@ class DemoPictures(unittest.TestCase):
                 page.run(NOTE_MARKED)
                 processes = {master: master.process.pid for master in cluster.masters}
                 try:
-                    expected = self.check(name, cluster, agent, page) | self.marked_on_the_way(name, cluster)
+                    expected = self.check(name, cluster, agent, page) | self.marked_during_election(name, cluster)
                     self.assert_marked_only(expected | self.restarted(processes), page)
                 finally:
                     self.save_screenshots(name, page)
@@ -70,7 +70,7 @@ class DemoPictures(unittest.TestCase):
                 self.assert_marked_only(expected, page)
                 self.assertEqual(self.marked_in_incidents(agent, page) - expected, set())
 
-    def marked_on_the_way(self, name, cluster):
+    def marked_during_election(self, name, cluster):
         """The group of ZooKeeper is marked while its members elect."""
         members = {self.names.node(member.port) for member in cluster.zookeepers} if name == "two-leaders" else set()
         return {"ZooKeeper", *members} if name in STOPS_QUORUM else set()

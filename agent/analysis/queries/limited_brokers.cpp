@@ -88,7 +88,8 @@ std::vector<UnusableData> gaps_of_limited_brokers(const ClusterView& view, Monot
     const auto brokers = limited_brokers(*view.druid);
     std::vector<UnusableData> gaps;
     if (brokers.empty()) return gaps;
-    // The last run may still have counted a tier that left just before the agent's start.
+    // If a tier's Historicals stopped just before the agent's start, the Coordinator's last run of
+    // its duties has still counted their replicas. The next run comes within a minute by default.
     const bool may_count_from_before_start =
         !data.changed_at && !data.is_last_run_current && now - view.started.mono < 2min;
     for (const auto& [name, source] : data.sources) {

@@ -79,6 +79,7 @@ void BatchTasks::forget_old(const std::function<bool(const std::string&)>& has_s
     shorten(failed_jobs_);
     for (auto& [name, worker] : workers_) shorten(worker.failed);
     std::erase_if(workers_, [](const auto& one) { return one.second.failed.empty(); });
+    // The next run of a daily job may end more than a day after the last one.
     std::erase_if(have_succeeded_,
                   [&](const auto& one) { return now - one.second > 2 * kept_for; });
     std::erase_if(failing_by_themselves_, std::not_fn(has_segments));
