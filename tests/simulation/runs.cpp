@@ -137,9 +137,9 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
         const std::lock_guard lock(output);
         tally.add(report.tally);
         out << trace_of(std::to_string(first + i), report, options.traces);
-        if (report.mistakes.empty()) return true;
-        out << fmt::format("seed {}: {}\n", first + i, report.mistakes.front()) << std::flush;
-        return false;
+        for (const auto& mistake : report.mistakes)
+            out << fmt::format("seed {}: {}\n", first + i, mistake) << std::flush;
+        return report.mistakes.empty();
     });
     if (failed > 0 && options.stops_at_failure) return false;
     tally.print(out);
