@@ -387,6 +387,7 @@ Effects record_answer(ClusterView& view, const Answer& answer, const config::Glo
         recorder.conclude(node, seen);
         recorder.follow_arrivals(node, seen);
         if (check.signal != Signal::none) record_outcome(view, node, check, seen);
+        effects.is_first_answer = is_first && seen.answer && !check.is_needed_for_first_view();
         if (is_first || !effects.changed) effects.suspect.reset();
     });
     if (answer.to(checks::master_properties) || answer.to(checks::conf))

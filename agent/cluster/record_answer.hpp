@@ -7,6 +7,7 @@ namespace druidwatch::cluster {
 /// What an input has changed in a view. The caller reacts to it.
 struct Effects {
     bool changed = false;              ///< it means something new, so the cluster must be evaluated
+    bool is_first_answer = false;      ///< of a check that the first view does not wait for
     std::optional<Tier> suspect{};     ///< the change may be a sign of trouble in this tier
     bool leader_in_doubt = false;      ///< a latch has changed, or two masters say that they lead
     bool properties_reported = false;  ///< by a master

@@ -17,6 +17,7 @@ namespace {
 
 constexpr milliseconds names_compared_every{100};
 constexpr milliseconds answers_collected_for{300};
+constexpr std::size_t probes_of_large_cluster = 100;
 
 /// Where the agent connects to each server of the cluster, by the server's label.
 std::map<std::string, Endpoint> servers_of(const cluster::ClusterView& view,
@@ -202,7 +203,12 @@ void ClusterMonitor::start_probes() {
 void ClusterMonitor::take_answer(cluster::Answer answer) {
     const auto effects = known_->apply(std::move(answer), shared_.loop.now());
     has_new_answers_ |= effects.changed;
-    if (effects.changed || (next_deadline_.is_due() && shared_.loop.jobs().is_behind()))
+    // A large cluster gets thousands of first answers within a minute. They wait for the regular
+    // evaluation, unless a command waits for them.
+    const bool may_wait = effects.is_first_answer && probes_.size() >= probes_of_large_cluster &&
+                          !shared_.settings->is_awaited();
+    if ((effects.changed && !may_wait) ||
+        (next_deadline_.is_due() && shared_.loop.jobs().is_behind()))
         evaluate_soon();
     if (effects.concerns_probes()) react_to(effects);
 }
