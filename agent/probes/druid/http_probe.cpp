@@ -2,6 +2,14 @@
 
 namespace druidwatch::probes::druid {
 
+Result<cluster::ServersSeen> LastServerList::parse(const net::HttpResponse& response) {
+    if (response.status != response_.status || response.body != response_.body) {
+        servers_ = checks::broker_servers.parse(response.status, response.body);
+        response_ = response;
+    }
+    return servers_;
+}
+
 HttpProbe::HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                      const cluster::NodeKind& kind, const cluster::Process& node)
     : Probe(std::move(context), kind.tier, node.node),
@@ -38,6 +46,15 @@ net::Task<Passage> HttpProbe::send(cluster::CheckRequest what, milliseconds with
     if (went && !what.needs_login) watch_for_pauses(went->response, went->answered.mono);
     if (went && !what.needs_login && answer_about_clock_) tell_clock(*went);
     co_return went;
+}
+
+net::Task<std::optional<cluster::Observation<cluster::ServersSeen>>> HttpProbe::ask_once(
+    const cluster::Check<cluster::Broker, cluster::ServersSeen>& check) {
+    auto went = co_await send(check);
+    if (!went) co_return std::nullopt;
+    co_return observe_as<cluster::ServersSeen>(*std::move(went), [this](const auto& response) {
+        return dependencies_->last_server_list.parse(response);
+    });
 }
 
 net::Task<std::optional<HttpExchange>> HttpProbe::send_on_new_connection(

@@ -11,6 +11,17 @@ namespace druidwatch::probes::druid {
 
 class SamplePlan;
 
+/// Parses the Brokers' answers from `sys.servers`, and remembers the last one. In a large cluster,
+/// hundreds of Brokers send the same thousand rows.
+class LastServerList {
+  public:
+    Result<cluster::ServersSeen> parse(const net::HttpResponse& response);
+
+  private:
+    net::HttpResponse response_;
+    Result<cluster::ServersSeen> servers_;
+};
+
 /// What the HTTP probes of one cluster share. The functions say what the agent knows now.
 struct Dependencies {
     Gates& gates;
@@ -49,6 +60,7 @@ struct Dependencies {
     std::shared_ptr<SamplePlan> samples{};  ///< nullptr: no sample queries
     /// nullptr for a command, which ends before anything could change.
     std::shared_ptr<cluster::KnownSettings> known_settings{};
+    LastServerList last_server_list{};
 
     bool queries_data() const { return view && (samples || !data_sources.empty()); }
 };
@@ -137,6 +149,8 @@ class HttpProbe : public Probe {
         if (!went) co_return std::nullopt;
         co_return observe(*std::move(went), check.parse);
     }
+    net::Task<std::optional<cluster::Observation<cluster::ServersSeen>>> ask_once(
+        const cluster::Check<cluster::Broker, cluster::ServersSeen>& check);
 
     template <class Node, class T>
     net::Task<std::optional<Reply<cluster::Observation<T>>>> ask_in(
