@@ -1,6 +1,7 @@
 #include "analysis/lost_hosts.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "analysis/historicals.hpp"
@@ -114,16 +115,31 @@ struct HostState {
     bool all_up() const { return any_up && !any_down && !any_unclear && !any_silent; }
 };
 
+/// The hosts that were lost before, or that have a node that is down.
+std::set<std::string> suspected_hosts(const cluster::ClusterView& view,
+                                      const std::vector<Resident>& all) {
+    const auto before = std::views::keys(view.lost_hosts);
+    std::set<std::string> names(before.begin(), before.end());
+    for (const auto& one : all) {
+        if (one.status.status == Status::down)
+            names.insert(view.host_of(std::string(one.status.node)));
+    }
+    names.erase("");
+    return names;
+}
+
 std::map<std::string, HostState> states_of_hosts(const Facts& facts) {
     const auto& view = facts.view;
+    const auto all = residents(facts);
+    const auto suspected = suspected_hosts(view, all);
     std::map<std::string, HostState> hosts;
-    for (const auto& [tier, status, has_no_fault, lacks_witness, is_in_service] :
-         residents(facts)) {
+    for (const auto& [tier, status, has_no_fault, lacks_witness, is_in_service] : all) {
         const std::string node(status.node);
         const auto name = view.host_of(node);
+        if (!suspected.contains(name)) continue;
         const auto* pod = view.pod_of(node);
         const bool is_up = has_no_fault || status.status <= Status::reached_by_peer;
-        if (name.empty() || (pod && pod->starts_or_ends() && !is_up)) continue;
+        if (pod && pod->starts_or_ends() && !is_up) continue;
         auto& host = hosts[name];
         host.found.nodes.push_back({tier, node});
         host.tiers.insert(tier);

@@ -13,26 +13,26 @@ NewestResults find_newest_results(const ClusterView& view, Monotonic now) {
     results.reserve(16);        // enough for most clusters
     auto last = results.end();  // the checks of a node come one after the other
     for_each_history(view, [&](const cluster::CheckId& asked, const auto& history) {
+        if (asked.check.is_about_changes) return;
         const auto* newest = history.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
         if (!newest || asked.node == cluster::whole_ensemble) return;
-        if (asked.check.is_about_changes) return;
         // This check also has an answer if all its queries were held back.
         if (newest->answer && asked.check.id == cluster::checks::broker_data_sources.id) return;
         // Silence counts from when we asked. So an answer that came while we waited is newer.
         const bool was_silent =
             !newest->answer &&
             cluster::probe_status_of(newest->answer.error().reason) == ProbeStatus::no_response;
-        auto at = was_silent ? newest->asked.mono : newest->answered.mono;
-        auto reached = probe_status(history, now);
-        if (was_not_asked(*newest)) {
-            at = {};
-            if (reached != ProbeStatus::no_response) reached = ProbeStatus::unknown;
-        }
+        const bool was_asked = !was_not_asked(*newest);
+        const auto at = !was_asked   ? Monotonic()
+                        : was_silent ? newest->asked.mono
+                                     : newest->answered.mono;
         if (last == results.end() || last->first != asked.node)
             last = results.try_emplace(asked.node).first;
         auto& result = last->second;
         if (at < result.at) return;
+        auto reached = probe_status(history, now);
+        if (!was_asked && reached != ProbeStatus::no_response) reached = ProbeStatus::unknown;
         result = {.reach = reached,
                   .at = at,
                   .failure = newest->answer ? nullptr : &newest->answer.error(),

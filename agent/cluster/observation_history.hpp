@@ -40,6 +40,7 @@ class ObservationHistory {
         auto& [all, last_answer, interruptions] = past_.edit();
         const auto& [asked, answered, trigger, answer] = *kept;
         if (answer) last_answer = kept;
+        has_failed_ = !answer;
         const bool is_in_time = answer && answered.mono - asked.mono < Timeline::freeze_after;
         if (!is_in_time || timeline().is_interrupted())
             interruptions.edit().add(answer ? nullptr : &answer.error(), asked, answered);
@@ -76,15 +77,16 @@ class ObservationHistory {
     /// The newest failure; nullptr if it is too old to be evidence, or if the check was answered
     /// since.
     const Failure* failure(Monotonic now) const {
-        const auto* observation = evidence(now);
-        return observation && !observation->answer ? &observation->answer.error() : nullptr;
+        return has_failed_ && evidence(now) ? &newest()->answer.error() : nullptr;
     }
 
     const Timeline& timeline() const {
         static const Timeline uninterrupted;
         return past().timeline ? *past().timeline : uninterrupted;
     }
-    std::optional<Monotonic> failing_since() const { return timeline().failing_since(); }
+    std::optional<Monotonic> failing_since() const {
+        return has_failed_ ? timeline().failing_since() : std::nullopt;
+    }
 
     /// While the check fails: about when the node stopped answering. The first failure comes at
     /// once only if the process closes its connections, and the agent has CPU time.
@@ -139,6 +141,9 @@ class ObservationHistory {
     /// 32 bits are enough for 24 days. The longest interval in a configuration is one hour.
     std::chrono::duration<std::int32_t, std::milli> stale_after_{6s};
     std::uint8_t kept_ = depth;
+    /// Whether the newest observation is a failure. With this copy, a search for failures among
+    /// 10,000 checks follows no pointer.
+    bool has_failed_ = false;
 };
 
 }  // namespace druidwatch::cluster

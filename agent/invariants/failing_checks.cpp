@@ -91,16 +91,17 @@ template <class Node, class T>
 std::optional<FailedRequest> failed_request(const Node& node, const cluster::Check<Node, T>& check,
                                             const Facts& facts) {
     const auto* history = check.failure.is_judged_by_rules ? nullptr : check.of(node);
-    const auto* seen = history ? history->evidence(facts.now) : nullptr;
-    if (!seen) return {};
-    const auto* failure = seen->answer ? nullptr : &seen->answer.error();
-    if (failure ? is_refusal(*failure) : error_in(*seen->answer).empty()) return {};
+    if (!history) return {};
+    const auto* failure = history->failure(facts.now);
+    const auto* answer = history->current(facts.now);
+    if (failure ? is_refusal(*failure) : !answer || error_in(*answer).empty()) return {};
+    const auto* seen = history->newest();
     if (is_not_offered(node, check, seen->asked.mono, failure) ||
         !works_otherwise(node, check.tier, facts))
         return {};
     return FailedRequest{{check, node.node},
                          seen->asked.mono,
-                         failure ? error_of(*failure) : std::string(error_in(*seen->answer)),
+                         failure ? error_of(*failure) : std::string(error_in(*answer)),
                          failure && failure->reason == Reason::timed_out};
 }
 
@@ -117,13 +118,17 @@ std::vector<FailedRequest> failed_requests(const Facts& facts) {
     return all;
 }
 
-/// When each check was last sent to a node that has answered it, and has not failed it since.
-std::map<const CheckInfo*, Monotonic> last_answers(const Facts& facts) {
+/// When each of the failed checks was last sent to a node that has answered it, and has not failed
+/// it since.
+std::map<const CheckInfo*, Monotonic> last_answers(const std::vector<FailedRequest>& failed,
+                                                   const Facts& facts) {
     std::map<const CheckInfo*, Monotonic> times;
+    for (const auto& request : failed) times.try_emplace(&request.id.check);
     for_each_history(facts.view, [&](const cluster::CheckId& id, const auto& history) {
-        const auto* answer = history.current(facts.now);
+        const auto time = times.find(&id.check);
+        const auto* answer = time == times.end() ? nullptr : history.current(facts.now);
         if (answer && error_in(*answer).empty())
-            times[&id.check] = std::max(times[&id.check], history.newest()->asked.mono);
+            time->second = std::max(time->second, history.newest()->asked.mono);
     });
     return times;
 }
@@ -134,7 +139,7 @@ cluster::FailingChecks follow_failing_checks(const Evaluation& evaluation, const
     auto failed = failed_requests(facts);
     if (failed.empty()) return {};
     const bool is_outage = has_outage(evaluation);
-    auto answered = last_answers(facts);
+    auto answered = last_answers(failed, facts);
     const auto& before = facts.view.failing_checks;
     cluster::FailingChecks all;
     for (auto& [id, asked, error, is_timeout] : failed) {

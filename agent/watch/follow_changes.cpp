@@ -2,6 +2,8 @@
 
 #include <ranges>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "cluster/all_checks.hpp"
 #include "cluster/discovery/announced_names.hpp"
 
@@ -46,8 +48,8 @@ class ChangeFollower {
     cluster::ClusterView& view_;
     const analysis::Facts& facts_;
     Instant now_;
-    std::map<std::string, WallTime> announced_starts_;  ///< by host:port
-    std::vector<std::string_view> nodes_;               ///< that the view has
+    boost::unordered_flat_map<std::string, WallTime> announced_starts_;  ///< by host:port
+    std::vector<std::string_view> nodes_;                                ///< that the view has
 };
 
 void ChangeFollower::follow_processes() {
