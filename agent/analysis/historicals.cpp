@@ -9,6 +9,24 @@ using cluster::ClusterView;
 using cluster::Historical;
 using cluster::ProbeStatus;
 
+namespace {
+
+/// The listed servers with segments, if the Historicals' name in the file has no address. In
+/// Kubernetes, that means that no pod is ready, or that the name is wrong.
+std::set<std::string> listed_without_address(const cluster::DruidView& druid) {
+    const auto has_no_address = [](const cluster::UnresolvedName& name) {
+        return name.tier == Tier::historical && name.is_certain;
+    };
+    std::set<std::string> servers;
+    if (std::ranges::none_of(druid.unresolved, has_no_address)) return servers;
+    for (const auto& [name, server] : druid.data->servers) {
+        if (server.is_listed && server.bytes != 0) servers.insert(name);
+    }
+    return servers;
+}
+
+}  // namespace
+
 bool watches_historicals(const cluster::DruidView& druid) {
     return std::ranges::any_of(druid.historicals, [](const Historical& node) {
         return node.configured || node.is_pod || node.is_remembered || node.ready.last_answer();
@@ -50,8 +68,8 @@ std::set<std::string> failing_servers(const Facts& facts, milliseconds at_least)
 }
 
 std::set<std::string> unproved_servers(const Facts& facts) {
+    if (!watches_historicals(facts.druid())) return listed_without_address(facts.druid());
     auto servers = failing_servers(facts);
-    if (!watches_historicals(facts.druid())) return servers;
     for (const auto& node : facts.druid().historicals) {
         const auto* is_ready = node.ready.current(facts.now);
         // A firewall may hide some for ever. One that has died is not listed for long.

@@ -87,6 +87,8 @@ void DataState::restore_servers(const ServersSeen& list) {
                                         .is_listed = was.is_listed,
                                         .listing_changed_at = was.listing_changed_at};
         if (was.absent_since) server.absence = {*was.absent_since, *was.absent_since, was.bytes};
+        // The Coordinator's last run may be from before that server left.
+        if (was.absent_since > changed_at) note_change(*was.absent_since);
         if (was.is_uncounted) uncounted.insert(name);
     }
 }
