@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(druidwatch VERSION 0.5.0 LANGUAGES CXX
+project(druidwatch VERSION 0.6.0 LANGUAGES CXX
         DESCRIPTION "Watches the high availability of Apache Druid clusters")
 
 include(cmake/toolchain.cmake)

@@ -5,7 +5,7 @@
 
 namespace druidwatch::cli {
 
-/// "0.5.0", as in CMakeLists.txt.
+/// "0.6.0", as in CMakeLists.txt.
 std::string_view version();
 
 /// What `druidwatch version` prints: the version, and how it was built.

@@ -133,7 +133,7 @@ spec:
             - --config.auto-reload
             - --web.external-url=http://$(POD_NAME).druidwatch-agents:19105
             - --log.format=json
-          image: druidwatch:0.5.0
+          image: druidwatch:0.6.0
           imagePullPolicy: IfNotPresent
           resources:
             limits:
