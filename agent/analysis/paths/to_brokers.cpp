@@ -293,6 +293,13 @@ std::vector<const Broker*> brokers_behind(const Facts& facts, const Balancer& ba
                           {balancer.recent_backends.begin(), balancer.recent_backends.end()});
 }
 
+bool is_used_by(const Router& router, const Broker& broker, Monotonic now) {
+    const auto* list = router.brokers.current(now);
+    return list && std::ranges::any_of(list->services, [&](const auto& service) {
+               return has_answered(broker, service.brokers);
+           });
+}
+
 std::vector<const Broker*> brokers_behind(const Facts& facts, const Router& router) {
     std::set<std::string> services;
     if (const auto* known = router.brokers.last_answer()) {

@@ -47,6 +47,10 @@ std::vector<const cluster::Broker*> brokers_behind(
 std::vector<const cluster::Broker*> brokers_behind(const Facts& facts,
                                                    const cluster::Balancer& balancer);
 
+/// Whether the Router's list has this Broker. In Kubernetes, the Broker of a lost host stays there
+/// as long as its pod, and gets its share of the queries.
+bool is_used_by(const cluster::Router& router, const cluster::Broker& broker, Monotonic now);
+
 /// The Brokers of the services in the Router's list.
 std::vector<const cluster::Broker*> brokers_behind(const Facts& facts,
                                                    const cluster::Router& router);

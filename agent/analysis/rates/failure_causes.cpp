@@ -43,12 +43,19 @@ bool do_backends_explain(const Facts& facts, Tier tier, const std::string& proxy
         return !brokers.contains(name) &&
                std::ranges::count(facts.druid().brokers, name, &cluster::Broker::node) > 0;
     };
+    const auto is_still_used = [&](const std::string& name) {
+        const auto* router = facts.druid().routers.find(proxy);
+        const auto* broker = facts.druid().brokers.find(name);
+        return router && broker && is_used_by(*router, *broker, facts.now);
+    };
     double sum = 0;
     for (const auto& [key, node] : facts.view.recent_failures.nodes) {
         if (key.first != tier || is_elsewhere(key.second)) continue;
         const auto status = facts.status_of(tier, key.second);
         // By now, the proxy should have stopped using this node.
-        if (status.status == Status::down && facts.now - status.since > 2 * recent_span) continue;
+        if (status.status == Status::down && facts.now - status.since > 2 * recent_span &&
+            !is_still_used(key.second))
+            continue;
         double worst = 0;
         for (const auto& [check, window] : node.windows)
             worst = std::max({worst, window->rate(facts.now, span).share,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "analysis/paths/to_brokers.hpp"
 #include "analysis/queries/brokers.hpp"
 #include "analysis/rates/failure_causes.hpp"
 #include "analysis/reported_processes.hpp"
@@ -58,6 +59,18 @@ bool does_an_entry_point_work(const Facts& facts) {
     };
     return std::ranges::any_of(facts.druid().balancers, works) ||
            std::ranges::any_of(facts.druid().routers, works);
+}
+
+/// Whether the Broker fails each query, and still gets queries: it is ready, or it is down and a
+/// Router has not dropped it in time.
+bool fails_in_use(const Facts& facts, const cluster::Broker& broker) {
+    if (const auto status = facts.status_of(broker); status.status == Status::down) {
+        const auto uses_it = [&](const auto& one) { return is_used_by(one, broker, facts.now); };
+        return facts.now - status.since > failover_budget(facts.view) &&
+               std::ranges::any_of(facts.druid().routers, uses_it);
+    }
+    const auto* window = facts.view.recent_failures.window(Tier::broker, broker.node, Signal::work);
+    return window && window->fails_steadily() && broker.ready.current(facts.now);
 }
 
 }  // namespace
@@ -116,12 +129,9 @@ ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
         }
     }
 
-    // Brokers that are ready and fail each query stay in use. Only for users, the errors come and
-    // go.
-    const auto failing = std::ranges::count_if(in_use, [&](const cluster::Broker* broker) {
-        const auto* window = facts.view.recent_failures.window(tier, broker->node, Signal::work);
-        return window && window->fails_steadily() && broker->ready.current(facts.now);
-    });
+    // If most Brokers fail steadily, the errors come and go only for users.
+    const auto failing = std::ranges::count_if(
+        in_use, [&](const cluster::Broker* broker) { return fails_in_use(facts, *broker); });
     if (2 * failing > std::ssize(in_use)) {
         groups.push_back({Tier::balancer, names_of(druid.balancers)});
         groups.push_back({Tier::router, names_of(druid.routers)});
