@@ -81,7 +81,9 @@ std::set<std::string> unproved_servers(const Facts& facts) {
              facts.now - *node.ready.failing_since() < failover_budget(facts.view));
         // Without a service, only DNS has listed the node. That lags behind Druid's announcements.
         const bool has_left = node.unannounced_since && !node.service.empty();
-        if (is_ready ? *is_ready && !has_left : !is_silent) continue;
+        // It may have been down before the agent's restart.
+        const bool is_awaited = node.is_remembered && !node.ready.newest();
+        if (is_ready ? *is_ready && !has_left : !is_silent && !is_awaited) continue;
         const auto* server = facts.druid().server_of(node);
         if (server && server->second.bytes != 0) servers.insert(server->first);
     }
