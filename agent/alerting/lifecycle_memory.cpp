@@ -68,8 +68,10 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
         if (alert.state == AlertState::resolved) {
             entry.forget_at = capped_mono_of(alert.resolved_at + resolved_stays);
         } else {
-            // The ensemble needs no discovery. It has a verdict only while something is wrong.
-            const bool is_known = alert.key.node == cluster::whole_ensemble;
+            // These need no discovery. The ensemble has a verdict only while something is wrong,
+            // and a named query only while the file has it.
+            const bool is_known = alert.key.node == cluster::whole_ensemble ||
+                                  alert.key.name.starts_with("NamedQuery");
             entry.unseen_until = now.mono + (is_known ? settling : unseen_stays);
         }
         std::vector<Instant> faults;

@@ -103,8 +103,9 @@ TEST_CASE("after a restart, an alert stays until its target is discovered again"
     CHECK(agent.next_deadline() > Monotonic{} + 20s + Lifecycle::unseen_stays);
 }
 
-TEST_CASE("after a restart, an alert about the ensemble does not wait for a discovery") {
-    Agent agent({.key = {"production", Tier::zookeeper, "MemberDown", "ensemble"}});
+TEST_CASE("after a restart, an alert about the ensemble or a query waits for no discovery") {
+    Agent agent({.key = GENERATE(AlertKey{"production", Tier::zookeeper, "MemberDown", "ensemble"},
+                                 AlertKey{"production", Tier::broker, "NamedQueryFails", "gone"})});
     agent.sees(State::violated, 0s);
     agent.restarts(20s);
     CHECK(!agent.sees_no_target(21s));
