@@ -171,10 +171,12 @@ Verdict leaders_disagree(const Facts& facts, Role role) {
     // In this time, each master has named its leader again and again. It may be empty.
     auto settled_from = Monotonic::min();
     auto settled_until = Monotonic::max();
+    // At the agent's start, the masters may name their leader before that one has said so itself.
+    const auto term =
+        view.druid->history_of(role).failovers.empty() ? cluster::Epoch() : view.druid->term(role);
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
-        const auto* newest =
-            answers ? answers->leader.current(facts.now, view.druid->term(role)) : nullptr;
+        const auto* newest = answers ? answers->leader.current(facts.now, term) : nullptr;
         if (!newest || newest->url.empty() || !answers->leads.current(facts.now)) continue;
         const auto since = names_one_leader_since(answers->leader);
         settled_from = std::max(settled_from, since.value_or(Monotonic::max()));

@@ -21,6 +21,13 @@ void redirect_m2(Scene& scene, std::string location) {
 
 }  // namespace
 
+TEST_CASE("after the agent's start, the masters may name their leader before it says so") {
+    Scene scene;
+    scene.names_leader("m1", "m1").names_leader("m2", "m1");
+    scene.at(1s).leads("m1").denies("m2");
+    CHECK(coordinator(scene, "LeadersDisagree") == State::holds);
+}
+
 TEST_CASE("masters that name different leaders in three rounds disagree") {
     auto scene = healthy();
     for (int round = 1; round <= 3; ++round) {
