@@ -84,6 +84,10 @@ class RealSegments(unittest.TestCase):
         self.lose("terminate", lambda: self.cluster.leader().terminate())
 
     def test_no_command_deadlocks_a_new_leader(self):
+        # Up to a minute after a segment has changed, a Broker asks the Coordinator for its data sources (BrokerSegmentMetadataCache.java).
+        # That request causes the deadlock, too. A new Broker sends it before it is ready.
+        for broker in self.cluster.brokers:
+            broker.restart().await_ready()
         leader = self.cluster.leader()
         (standby,) = [master for master in self.cluster.masters if master is not leader]
         self.addCleanup(standby.kill)  # a deadlock would fail the next tests, too
