@@ -174,8 +174,10 @@ const Broker* dead_broker_of_agent(const Facts& facts, const Balancer& balancer)
 
 bool has_just_returned(const Broker& broker, Monotonic now) {
     const auto& timeline = broker.ready.timeline();
-    return !(timeline.since_restart() & timeline.since_silence())
-                .contains(now - balancer_finds_broker_within);
+    const auto returned = now - balancer_finds_broker_within;
+    // A frozen Broker may wake up only at the end of the request that follows its last timeout.
+    return !timeline.since_restart().contains(returned) ||
+           !timeline.since_silence().contains(returned - broker.ready.stale_after());
 }
 
 }  // namespace

@@ -325,7 +325,8 @@ TEST_CASE("a balancer gets time to find Brokers that have returned") {
         return verdict.hold;
     };
     CHECK(hold_at(46s) == 20s);
-    CHECK(hold_at(52s) == std::nullopt);
+    CHECK(hold_at(52s) == (how == Reason::timed_out ? std::optional(20s) : std::nullopt));
+    CHECK(hold_at(58s) == std::nullopt);
 }
 
 TEST_CASE("a lost Broker does not excuse a balancer that has passed a request without it") {
