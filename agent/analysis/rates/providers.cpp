@@ -64,13 +64,16 @@ bool does_an_entry_point_work(const Facts& facts) {
 /// Whether the Broker fails each query, and still gets queries: it is ready, or it is down and a
 /// Router has not dropped it in time.
 bool fails_in_use(const Facts& facts, const cluster::Broker& broker) {
-    if (const auto status = facts.status_of(broker); status.status == Status::down) {
-        const auto uses_it = [&](const auto& one) { return is_used_by(one, broker, facts.now); };
-        return facts.now - status.since > failover_budget(facts.view) &&
-               std::ranges::any_of(facts.druid().routers, uses_it);
-    }
-    const auto* window = facts.view.recent_failures.window(Tier::broker, broker.node, Signal::work);
-    return window && window->fails_steadily() && broker.ready.current(facts.now);
+    const auto fails_steadily = [&](Signal signal) {
+        const auto* window = facts.view.recent_failures.window(Tier::broker, broker.node, signal);
+        return window && window->fails_steadily();
+    };
+    if (broker.ready.current(facts.now)) return fails_steadily(Signal::work);
+    const auto status = facts.status_of(broker);
+    const auto uses_it = [&](const auto& one) { return is_used_by(one, broker, facts.now); };
+    return status.status == Status::down && fails_steadily(Signal::liveness) &&
+           facts.now - status.since > failover_budget(facts.view) &&
+           std::ranges::any_of(facts.druid().routers, uses_it);
 }
 
 }  // namespace
