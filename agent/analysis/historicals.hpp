@@ -15,8 +15,8 @@ bool has_ended_normally(const cluster::ClusterView& view, const cluster::Histori
 /// lists. Its counts include their replicas, but queries for these fail.
 std::set<std::string> failing_servers(const Facts& facts, milliseconds at_least = {});
 
-/// The failing servers, and the listed ones that are silent, not ready or not announced. Nothing
-/// proves that they serve.
+/// The listed servers of which nothing proves that they serve: they fail, or are silent, not ready,
+/// not announced, without an address, or not yet asked after the agent's restart.
 std::set<std::string> unproved_servers(const Facts& facts);
 
 /// Whether the Historical is ready and announced, and has not started again since then. If the

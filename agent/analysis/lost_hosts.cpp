@@ -128,6 +128,7 @@ std::set<std::string> suspected_hosts(const cluster::ClusterView& view,
     return names;
 }
 
+/// Reads only the nodes of suspected hosts, because a cluster may have a thousand other hosts.
 std::map<std::string, HostState> states_of_hosts(const Facts& facts) {
     const auto& view = facts.view;
     const auto all = residents(facts);
