@@ -45,16 +45,23 @@ double share_of_proxy(const World& world, const Server& proxy) {
                        : either(own_share(world, proxy), sum / static_cast<double>(used.count()));
 }
 
-/// Users take all servers that run in turn.
+/// In Kubernetes, a Broker that has crashed stays announced, and the Routers go on using it.
+bool gets_requests(const World& world, const Server& server) {
+    if (!server.is_stopped()) return true;
+    return server.kind == Kind::broker && world.all(Kind::member).empty() &&
+           world.setup.entry_point() == Kind::router && world.druid.process_of(server).is_announced;
+}
+
+/// Users take the servers in turn.
 double share_of_all(const World& world, const Servers& servers, auto share_of) {
     double sum = 0;
-    int running = 0;
+    int used = 0;
     for (const auto* server : servers) {
-        if (server->is_stopped()) continue;
+        if (!gets_requests(world, *server)) continue;
         sum += share_of(world, *server);
-        ++running;
+        ++used;
     }
-    return running == 0 ? 1 : sum / running;
+    return used == 0 ? 1 : sum / used;
 }
 
 double share_of_leader(const World& world, const Election& election) {
