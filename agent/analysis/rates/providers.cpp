@@ -52,13 +52,11 @@ bool fails_in_turns(const cluster::OutcomeWindow& window, Monotonic now) {
            rate.repeated_failures <= rate.runs;
 }
 
-bool does_an_entry_point_work(const Facts& facts) {
-    const auto works = [&](const auto& one) {
+bool does_any_pass_queries(const Facts& facts, const auto& entry_points) {
+    return std::ranges::any_of(entry_points, [&](const auto& one) {
         return works_steadily(facts, one.kind.tier, one.node, one.query) &&
                *one.query.current(facts.now) != cluster::QueryResult::not_found;
-    };
-    return std::ranges::any_of(facts.druid().balancers, works) ||
-           std::ranges::any_of(facts.druid().routers, works);
+    });
 }
 
 /// Whether the Broker fails each query, and still gets queries: it is ready, or it is down and a
@@ -121,8 +119,10 @@ ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
     }
     if (services.size() > 1) services.erase("");
 
+    const bool does_a_balancer_work = does_any_pass_queries(facts, druid.balancers);
     // With several values of druid.service, an entry point shows only one of them.
-    const bool is_refuted = services.size() == 1 && does_an_entry_point_work(facts);
+    const bool is_refuted = services.size() == 1 &&
+                            (does_a_balancer_work || does_any_pass_queries(facts, druid.routers));
     ProviderGroups groups;
     for (const auto& service : services) {
         groups.push_back({.tier = tier, .is_refuted = is_refuted});
@@ -137,7 +137,8 @@ ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
         in_use, [&](const cluster::Broker* broker) { return fails_in_use(facts, *broker); });
     if (2 * failing > std::ssize(in_use)) {
         groups.push_back({Tier::balancer, names_of(druid.balancers)});
-        groups.push_back({Tier::router, names_of(druid.routers)});
+        // A load balancer stops using a Broker that is down, even if the Routers don't.
+        groups.push_back({Tier::router, names_of(druid.routers), does_a_balancer_work});
     }
     return groups;
 }
