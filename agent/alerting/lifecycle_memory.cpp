@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "alerting/lifecycle.hpp"
+#include "alerting/owners.hpp"
 #include "cluster/all_checks.hpp"
 
 // What a lifecycle gives to the agent's next start, and takes back.
@@ -70,8 +71,8 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
         } else {
             // These need no discovery. The ensemble has a verdict only while something is wrong,
             // and a named query only while the file has it.
-            const bool is_known = alert.key.node == cluster::whole_ensemble ||
-                                  alert.key.name.starts_with("NamedQuery");
+            const bool is_known =
+                alert.key.node == cluster::whole_ensemble || is_of_named_query(alert.key.name);
             entry.unseen_until = now.mono + (is_known ? settling : unseen_stays);
         }
         std::vector<Instant> faults;
