@@ -82,6 +82,9 @@ class HiddenFaults:
         for source in SOURCES:
             self.cluster.data.ingest(source, segmentGranularity={"type": "period", "period": f"PT{CHUNK_HOURS}H"})
         self.lookups.put(LOOKUP, "v1", {"1": "Austria", "2": "Brazil"})
+        self._await_replicas()
+
+    def _await_replicas(self) -> None:
         wait.for_server(lambda: all([len(one["locations"]) for one in self.segments(source)] == [2] * CHUNKS for source in SOURCES),
                         "each segment has two replicas", poll=2)
 
@@ -183,3 +186,4 @@ class HiddenFaults:
     def restart_slow_historical(self) -> None:
         self.slow_historical.properties["druid.lookup.enableLookupSyncOnStartup"] = "true"  # Druid's default
         self.slow_historical.restart().await_ready()
+        self._await_replicas()
