@@ -165,8 +165,8 @@ class HiddenFaults:
 
     @contextmanager
     def pauses(self, historical: Any) -> Iterator[None]:
-        """The Historical stands still for 2.7 s in each 3 s."""
-        self.cluster.stalls.begin([historical], seconds=2.7, period=3)
+        """The Historical stands still for 2.7 s in each 3.1 s. With exactly 3 s, a check every 5 s would meet only three moments of it."""
+        self.cluster.stalls.begin([historical], seconds=2.7, period=3.1)
         try:
             self._await_slow_answer(self.cluster.brokers[0], historical, 1.5)
             yield
