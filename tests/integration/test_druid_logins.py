@@ -1,11 +1,12 @@
 """Runs the agent and its commands on a real Druid with logins, with exactly the rights that docs/druid.md advises."""
+import importlib
 import json
 import re
 import subprocess
+import sys
 import unittest
 
-import yaml
-from lab import ask, logins, ok_to_stop, wait
+from lab import ask, logins, ok_to_stop, pip, wait
 from lab.agent import default_binary, password_file
 from lab.ingestion import API
 from stage import troubles
@@ -17,6 +18,9 @@ CHECKS = {"broker sample_search", "broker sample_queries", "broker tables", "bro
           "master loadstatus_full", "master supervisors", "master supervisor_status", "master pending_tasks", "master worker_sync"}
 ALL_ASKED_SECONDS = 120
 GAP = r"Not watched: [^.]*supervisors that Druid hides"
+
+sys.path.append(str(pip.package("PyYAML==6.0.5")))
+yaml = importlib.import_module("yaml")
 
 
 class DruidLogins(WithLogins):
