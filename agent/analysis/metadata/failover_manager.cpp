@@ -47,13 +47,19 @@ std::int64_t bytes_not_received(const DatabaseNode& node, Monotonic now) {
            static_cast<std::int64_t>(state.received.value_or(replayed) - replayed);
 }
 
-/// Older versions of Patroni do not tell it, so the primary's word counts, too.
-bool is_synchronous_standby(const MetadataView& view, const DatabaseNode& node, Monotonic now) {
+/// Patroni promotes only a standby that its key /sync names. It writes that key some seconds after
+/// it has changed the primary's setting (_process_multisync_replication in patroni/ha.py), and a
+/// standby reads it one loop later. Returns nullopt while the primary and Patroni disagree.
+std::optional<bool> is_synchronous_standby(const MetadataView& view, const DatabaseNode& node,
+                                           Monotonic now) {
+    const auto& status = *node.manager.patroni.current(now);
     const auto* primary = view.primary(now);
     const auto* client =
         primary ? find_client(*primary->state.current(now), *node.state.current(now)) : nullptr;
-    return node.manager.patroni.current(now)->is_synchronous ||
-           (client && (client->sync_state == "sync" || client->sync_state == "quorum"));
+    if (!client) return status.is_synchronous;
+    const bool at_primary = client->sync_state == "sync" || client->sync_state == "quorum";
+    if (status.tells_synchronous && at_primary != status.is_synchronous) return {};
+    return at_primary;
 }
 
 /// Patroni keeps a session while it runs. A closed port alone may be a firewall or a wrong port.
@@ -91,7 +97,9 @@ Objections objections_of_patroni(const MetadataView& view, const DatabaseNode& n
             "has a Patroni that does not reach its store (repair etcd, Consul or ZooKeeper until "
             "`patronictl list` answers)");
     const auto* config = node.manager.patroni_config.current(now);
-    if (config && config->is_synchronous && !is_synchronous_standby(view, node, now))
+    const auto may_be_chosen =
+        config && config->is_synchronous ? is_synchronous_standby(view, node, now) : true;
+    if (may_be_chosen == false)
         found.emplace_back(
             "is not synchronous, which synchronous_mode demands (if it has the tag nosync, remove "
             "it, then run `patronictl reload`)");
@@ -106,6 +114,8 @@ Objections objections_of_patroni(const MetadataView& view, const DatabaseNode& n
         return std::unexpected(describe(*status));
     if (!config)
         return std::unexpected(why_unanswered("Patroni", node.manager.patroni_config, now));
+    if (!may_be_chosen)
+        return std::unexpected("Patroni and the primary disagree on whether it is synchronous");
     return found;
 }
 

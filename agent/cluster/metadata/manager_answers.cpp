@@ -1,6 +1,7 @@
 #include "cluster/metadata/manager_answers.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 #include <fmt/format.h>
 
@@ -48,6 +49,7 @@ Result<PatroniStatus> parse_patroni_status(int status, std::string_view body) {
     if (!fields["patroni"].is_object() || !fields["state"].is_string())
         return std::unexpected(unreadable(body));
     const auto role = text_of(fields, "role");
+    const auto version = text_of(fields["patroni"].get_object(), "version");
     return PatroniStatus{
         .state = text_of(fields, "state"),
         .lineage = text_of(fields, "database_system_identifier"),
@@ -60,7 +62,8 @@ Result<PatroniStatus> parse_patroni_status(int status, std::string_view body) {
         .is_unlocked = fields["cluster_unlocked"] == true,
         .is_failsafe_active = fields["failsafe_mode_is_active"] == true,
         .store_seen = patroni_integer(fields["dcs_last_seen"]).value_or(0),
-        .is_never_synchronous = has_tag(fields["tags"], "nosync", "sync_priority")};
+        .is_never_synchronous = has_tag(fields["tags"], "nosync", "sync_priority"),
+        .tells_synchronous = strverscmp(version.c_str(), "3.0.2") >= 0};
 }
 
 Result<PatroniConfig> parse_patroni_config(int status, std::string_view body) {

@@ -28,13 +28,14 @@ struct PatroniStatus {
     bool is_failsafe_active = false;
     std::int64_t store_seen = 0;        ///< Unix time by its own clock; 0 if it does not tell
     bool is_never_synchronous = false;  ///< by the tag nosync, or by a sync_priority below 1
+    bool tells_synchronous = false;     ///< before Patroni 3.0.2, `is_synchronous` is always false
 
     bool operator==(const PatroniStatus&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PatroniStatus, (),
                       (state, lineage, started, is_primary, is_paused, is_excluded, is_synchronous,
                        has_failed_watchdog, is_unlocked, is_failsafe_active, store_seen,
-                       is_never_synchronous))
+                       is_never_synchronous, tells_synchronous))
 std::string describe(const PatroniStatus& status);
 
 /// Ignores `store_seen`, which changes with each loop of Patroni.

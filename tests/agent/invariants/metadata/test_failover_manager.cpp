@@ -163,6 +163,25 @@ TEST_CASE("a standby is a spare only if Patroni would promote it") {
     }
 }
 
+TEST_CASE("a synchronous standby is a spare only when Patroni has recorded it") {
+    const auto spare = [](const std::string& version, bool by_patroni, const char* at_primary) {
+        Store store;
+        store.dynamic->is_synchronous = true;
+        store.pg1.database->clients.front().sync_state = at_primary;
+        store.pg2.patroni = cluster::parse_patroni_status(
+            200, R"({"state":"running","patroni":{"version":")" + version + R"("}})");
+        store.pg2.patroni->is_synchronous = by_patroni;
+        store.use_patroni();
+        return store.spare();
+    };
+    CHECK(spare("4.1.0", true, "sync") == 1);
+    CHECK(spare("4.1.0", false, "async") == 0);
+    CHECK(!spare("4.1.0", true, "async"));
+    for (const auto* version : {"3.0.2", "3.0.10", "4.1.0", "10.0.0"})
+        CHECK(!spare(version, false, "sync"));
+    CHECK(spare("3.0.1", false, "sync") == 1);
+}
+
 TEST_CASE("without a usable answer of its own Patroni, a standby is unknown") {
     Store store;
     store.use_patroni();
