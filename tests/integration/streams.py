@@ -5,6 +5,7 @@ DRUIDWATCH_WORK_MINUTES shortens the hour.
 import collections
 import itertools
 import os
+import re
 import subprocess
 import sys
 import time
@@ -13,7 +14,7 @@ import unittest
 from lab.data import ROWS
 from lab.harm import SOURCE
 from lab.rolling_restart import restart_all
-from lab.streams import SOURCES, WorkingCluster
+from lab.streams import BATCH, SOURCES, WorkingCluster
 from stage import Journal, wait
 
 MINUTES = float(os.environ.get("DRUIDWATCH_WORK_MINUTES", "60"))
@@ -21,6 +22,7 @@ PAGED_WITHIN = 30  # seconds after queries begin to count less
 PERIOD = 60  # seconds between two runs of the Coordinator
 CHECK_PAUSE = 11  # seconds; no part of the Coordinator's period
 DROPPED = "abandoned"  # a data source
+UNEXPLAINED_BATCH = rf"^DRUID UNKNOWN .*\nunknown: It is not known whether segments of {BATCH} \([^)]*\) went with a Historical.\nconfig"
 FAULTS = ("critical", "warning")
 LOST = {"alert": "DruidHaSegmentsUnavailable", "tier": "historical", "severity": "critical"}
 # While a process is away, these warnings about it are true.
@@ -64,11 +66,15 @@ class Streams(unittest.TestCase):
 
     def check_until(self, moment):
         """Runs `check` again and again. Notes what Druid was doing meanwhile."""
+        was_ok = True
         while time.monotonic() < moment:
             doing = {"a hand-off": self.work.is_handing_over(), "a waiting segment": self.work.does_batch_segment_wait(), "all": True}
             check = subprocess.run([self.agent.binary, "check", f"--config.file={self.agent.config_file}"], capture_output=True, text=True)
             self.checks.update(name for name, is_so in doing.items() if is_so)
-            if check.returncode != 0:
+            # While a batch job's segments are being loaded, a single count can't tell them from lost ones. The next run must know.
+            is_loading = was_ok and doing["a waiting segment"] and re.search(UNEXPLAINED_BATCH, check.stdout)
+            was_ok = check.returncode == 0
+            if not was_ok and not is_loading:
                 self.wrong.append(f"{time.strftime('%X')} {doing}: {check.stdout}")
                 print(self.wrong[-1], file=sys.__stderr__, flush=True)  # sys.stdout appears only after the hour
             self.calm.watch(CHECK_PAUSE)
