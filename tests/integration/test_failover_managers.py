@@ -266,12 +266,18 @@ class WithRepmgr(Managed):
 class OkToStop(Managed):
     """Each store has two standbys. After a yes for the primary, a standby must be promoted; after a no, none."""
 
+    accepted = ("--accept=failover",)
+
+    def accept_absent_standby(self):
+        """For five minutes after a standby's end, the agent waits for its restart."""
+        self.accepted += ("--accept=other-parts",)
+
     def spares(self):
         return 2 if "quorum" in self.agent.name else 1
 
     def ask(self, status, *nodes):
         names = [f"{getattr(node, 'host', '127.0.0.1')}:{node.port}" for node in nodes]
-        return expect(status, f"--url={self.whole.url}", "--accept=failover", *(["--wait=90s"] if status == YES else []), *names)
+        return expect(status, f"--url={self.whole.url}", *self.accepted, *(["--wait=90s"] if status == YES else []), *names)
 
     def stop(self, status, *nodes, left=None):
         print(self.ask(status, *nodes), flush=True)
@@ -292,6 +298,7 @@ class OkToStop(Managed):
         synchronous.process.signal_alone(signal.SIGTERM)
         wait.for_server(lambda: not synchronous.postgres(), "the standby has stopped", poll=1)
         self.primary.write(1)
+        self.accept_absent_standby()
         self.stop(YES, self.primary, left=[other])
 
     @on("sync-zone", partial(Patroni, standbys=2, synchronous_mode=True))
@@ -310,6 +317,7 @@ class OkToStop(Managed):
     def test_quorum_mode_after_patroni_has_dropped_a_voter(self):
         self.standby.crash()
         self.await_spare(1)
+        self.accept_absent_standby()
         self.ask(NOT_NOW, self.primary)
         self.stop(YES, self.primary, left=self.store.nodes[2:])
 
