@@ -170,6 +170,7 @@ foreach(path IN LISTS files ITEMS integration/rolling_restart.py)
   endif()
 endforeach()
 set_tests_properties(extended_changes PROPERTIES TIMEOUT 7200)  # a quiet hour, and then its faults
+set_tests_properties(extended_demo_incidents PROPERTIES TIMEOUT 9000)  # about three minutes for each fault
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
 set_tests_properties(integration_demo_alertmanager PROPERTIES LABELS checks)
 
