@@ -55,9 +55,11 @@ HEALTHY = {
     "/v1/clusters": r"^lab$",
     "/v1/cluster": r'"coordinator":\[',
     "/v1/config": r'"pauseCoordination":false',
-    f"/supervisor/{STREAM}/status": r'"offsetsLastUpdated"',
+    "| diff good-spec.json": rf'^> +"dataSource": "{STREAM}"',  # the supervisor has had only one spec
+    f"/supervisor/{STREAM}/history": r"^\d{4}-\d\d-\d\dT",
     f"/supervisor/{STREAM}": r'^"\S+:\d+"$',
-    "/tasks?": r"\A\[",
+    "/tasks?state=": r"\A\[",
+    "/tasks?": rf'"id": "index_kafka_{STREAM}_',
     "SELECT 1": r'\[\{"EXPR\$0":1\}\]',
     "timeBoundary": r'"maxTime"',
     "getent hosts": r"127\.0\.0\.1",
@@ -89,7 +91,6 @@ class PastedRunbooks(unittest.TestCase):
         cluster.ingestion.read(STREAM)
         cluster.data.load()
         cluster.ingestion.await_rows(STREAM)
-        wait.for_server(lambda: "offsetsLastUpdated" in cluster.ingestion.status(STREAM), "the supervisor has read the offsets", poll=1)
         self.agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": {"data_sources": [STREAM]}})).start().await_ready()
         wait.until(lambda: self.agent.clusters()[0]["stands"], 2 * WITHIN, "the cluster is healthy")
 
@@ -98,7 +99,7 @@ class PastedRunbooks(unittest.TestCase):
         variables = {"PATH": f"{Path(self.agent.binary).parent}:/usr/share/zookeeper/bin:{os.environ['PATH']}",
                      "PGPASSWORD": DRUID_PASSWORD if "-U druid " in commands else DRUIDWATCH_PASSWORD}
         return subprocess.run(["bash", "-c", commands], env=variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, timeout=WITHIN, check=False).stdout
+                              stderr=subprocess.STDOUT, cwd=self.cluster.root, text=True, timeout=WITHIN, check=False).stdout
 
     def runbook(self, name: str) -> str:
         return subprocess.check_output([self.agent.binary, "runbook", name, f"--url={self.agent.url}"], text=True)
