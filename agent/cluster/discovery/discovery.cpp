@@ -33,6 +33,20 @@ bool may_only_be_slow(const ObservationHistory<bool>& check, Monotonic now) {
     return (reason == Reason::timed_out || reason == Reason::unreachable) &&
            now < *check.failing_since() + slow_for;
 }
+
+/// Whether each configured address that may lead to announced processes was silent a moment ago.
+/// Then the silence of these processes does not show that their names are of no use.
+template <class Node>
+bool were_addresses_silent(const NodesOfKind<Node>& nodes, Monotonic now) {
+    const auto was_silent = [&](const Node& node) {
+        return std::ranges::any_of(liveness_checks(node), [&](const auto* history) {
+            return !history->timeline().since_silence().contains(now - slow_for);
+        });
+    };
+    auto addresses = nodes | std::views::filter(&Node::may_be_another);
+    return !addresses.empty() && std::ranges::all_of(addresses, was_silent);
+}
+
 template <class Node>
 ListedNode alias_of(const Node& node, std::vector<std::string> leads_to) {
     auto alias = as_listed(node);
@@ -279,6 +293,10 @@ class Search {
             });
             if (answers(node, now_) || (was_asked(node) && names_work)) {
                 changes_.proved.push_back(node.node);
+            } else if (were_addresses_silent(nodes, now_)) {
+                // The trial goes on. But if no node answers, the alerts must not wait for it.
+                const auto is_back = [&](const Node& one) { return answers(one, now_); };
+                if (std::ranges::any_of(nodes, is_back)) changes_.names_compared = false;
             } else if (!may_answer_soon(node) && !others_may_answer) {
                 changes_.out_of_reach.push_back(node.node);
                 changes_.forgotten.push_back(node.node);

@@ -477,6 +477,33 @@ TEST_CASE("announced Brokers that are slow at first are not out of reach") {
     CHECK(names(watched.view.brokers) == Names{"service:80"});
 }
 
+TEST_CASE("announced Brokers are not out of reach if their Service was silent, too") {
+    Watched watched;
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view.brokers.front().ready.record(yes(start));
+    const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
+    watched.hear(all);
+    const auto later = start + 1s + slow_for;
+    for (const auto time : {start + 1s, later}) {
+        for (auto& broker : watched.view.brokers) fail(broker, Reason::timed_out, time);
+    }
+    CHECK(watched.hear(all, later).names_compared);  // the alerts about this silence do not wait
+    broker_of(watched, "service:80").ready.record(yes(later + 1s));
+    CHECK(!watched.hear(all, later + 1s).names_compared);
+    REQUIRE(watched.view.brokers.size() == 3);
+
+    SECTION("they answer again") {
+        for (auto& broker : watched.view.brokers) broker.ready.record(yes(later + 2s));
+        watched.hear(all, later + 2s);
+        CHECK(names(watched.view.brokers) == Names{"b1:8082", "b2:8082"});
+    }
+    SECTION("only the Service answers again") {
+        broker_of(watched, "service:80").ready.record(yes(later + slow_for));
+        CHECK(watched.hear(all, later + slow_for).names_compared);
+        CHECK(names(watched.view.brokers) == Names{"service:80"});
+    }
+}
+
 TEST_CASE("announced Brokers are not out of reach while their names are looked up") {
     Watched watched;
     watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
