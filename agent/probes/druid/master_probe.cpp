@@ -76,7 +76,9 @@ void MasterProbe::record_is_leader(RoleState& state, const Result<bool>& answer)
     if (!answer && answer.error().http_status >= 500 && now - state.answered_at < same_term_within)
         return;
 
-    const auto says = answer ? std::optional(*answer) : std::nullopt;
+    auto says = answer ? std::optional(*answer) : std::nullopt;
+    // A standby Coordinator that is no Overlord redirects this request for the Overlord.
+    if (!answer && answer.error().http_status == 307) says = false;
     const auto before = std::exchange(state.is_leader, says);
     if (says != true) {
         state.has_worked = state.answers_work = false;

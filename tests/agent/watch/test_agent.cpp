@@ -42,6 +42,8 @@ TEST_CASE("a Service that leads the agent to a standby soon leads it to the lead
         }
     };
     answer(404, R"({"leader":false})");
+    const bool has_separate_overlords = GENERATE(false, true);
+    if (has_separate_overlords) service.answer("/druid/indexer/v1/isLeader", 307, "");
     const auto settings = std::make_shared<const Settings>(
         Settings{{.global = {.poll = {.master = {.interval = 20ms, .fast = 20ms}}},
                   .clusters = {{.name = "druid",
