@@ -61,7 +61,36 @@ bool leads_to_discovered_masters(const ClusterView& view, const cluster::ListedN
            !std::ranges::all_of(view.druid->masters, &Master::configured);
 }
 
+/// Whether this address has said both yes and no to `isLeader` in the last minute, and Druid has
+/// more masters of the role than the agent watches. After a true outage, no further yes comes.
+bool leads_in_turns(const ClusterView& view, const Master& master, cluster::Role role,
+                    Monotonic now) {
+    const auto has_said = [&](bool leads) {
+        return std::ranges::any_of(view.druid->history_of(role).claims, [&](const auto& claim) {
+            return claim.made == leads && claim.node == master.node &&
+                   now - claim.answered.mono < 1min;
+        });
+    };
+    if (master.was_listed() || !has_said(true) || !has_said(false)) return false;
+    // Only the leader has the list, so the last one may be old.
+    const auto* listed = analysis::last_reported_processes(view);
+    const auto watched = std::ranges::count_if(view.druid->masters,
+                                               [&](const Master& one) { return one.role(role); });
+    return listed && std::ssize(analysis::names_of_kind(*listed->answer,
+                                                        cluster::announced_name(role))) > watched;
+}
+
 }  // namespace
+
+const Master* master_with_mixed_answers(const ClusterView& view, cluster::Role role,
+                                        Monotonic now) {
+    const auto found = std::ranges::find_if(view.druid->masters, [&](const Master& master) {
+        const auto in_turns = [&](auto one) { return leads_in_turns(view, master, one, now); };
+        return master.role(role) && (master.is_several_processes(now) ||
+                                     std::ranges::any_of(cluster::both_roles, in_turns));
+    });
+    return found == view.druid->masters.end() ? nullptr : &*found;
+}
 
 Verdict host_is_localhost(const ClusterView& view, Monotonic now) {
     EvidenceList evidence;

@@ -12,4 +12,9 @@ Verdict host_is_localhost(const cluster::ClusterView& view, Monotonic now);
 /// other nodes.
 Verdicts address_of_others(const cluster::ClusterView& view, Monotonic now);
 
+/// The master of this role at whose address the leader and a standby may answer in turns, as behind
+/// a proxy. Its answers then prove no fault of the role. nullptr if there is no such master.
+const cluster::Master* master_with_mixed_answers(const cluster::ClusterView& view,
+                                                 cluster::Role role, Monotonic now);
+
 }  // namespace druidwatch::invariants

@@ -5,6 +5,7 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "invariants/addresses.hpp"
 #include "invariants/intermittent/service_states.hpp"
 #include "invariants/pods.hpp"
 #include "invariants/unknown_verdicts.hpp"
@@ -28,13 +29,22 @@ void add_pods_to_violations(Drafts& drafts, const Facts& facts) {
     }
 }
 
-void wait_until_names_are_compared(Drafts& drafts, const Facts& facts) {
-    if (!facts.view.druid || facts.druid().names_compared) return;
+/// Why the nodes of this tier may not be one process each; empty if they are.
+std::string doubt_about_nodes(Tier tier, const Facts& facts) {
+    if (!facts.druid().names_compared)
+        return "It is not known yet which names belong to the same process.";
+    if (tier != Tier::coordinator && tier != Tier::overlord) return {};
+    const auto* mixed = master_with_mixed_answers(facts.view, cluster::role_of(tier), facts.now);
+    return mixed ? "Several processes may answer at " + mixed->node + "." : "";
+}
+
+void wait_until_each_node_is_one_process(Drafts& drafts, const Facts& facts) {
+    if (!facts.view.druid) return;
     for (auto& [row, verdicts] : drafts) {
         for (auto& verdict : verdicts) {
             if (!row->compares_nodes || verdict.state != State::violated) continue;
-            verdict = unknown("It is not known yet which names belong to the same process.")
-                          .of(std::move(verdict.node));
+            if (auto doubt = doubt_about_nodes(row->id.tier, facts); !doubt.empty())
+                verdict = unknown(std::move(doubt)).of(std::move(verdict.node));
         }
     }
 }
@@ -107,9 +117,10 @@ void name_own_data_sources(Drafts& drafts, const Facts& facts) {
 
 /// Every stage that may change a verdict after its rule, in their order.
 constexpr std::array stages{
-    report_service_states,         replace_if_tier_has_no_pod, add_pods_to_violations,
-    wait_until_names_are_compared, forget_if_no_node_answers,  note_what_faults_explain,
-    note_what_gaps_explain,        name_own_data_sources,
+    report_service_states,     replace_if_tier_has_no_pod,
+    add_pods_to_violations,    wait_until_each_node_is_one_process,
+    forget_if_no_node_answers, note_what_faults_explain,
+    note_what_gaps_explain,    name_own_data_sources,
 };
 
 /// Lets rows share their verdicts, if all of these hold and are about the same nodes.

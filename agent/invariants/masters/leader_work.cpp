@@ -115,9 +115,6 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     if (cluster::probe_status(answers.request, now) == ProbeStatus::not_allowed) {
         return unknown(describe(seen->answer.error()));
     }
-    if (master.is_several_processes(now)) {
-        return unknown(fmt::format("Several processes answer at {}.", master.node));
-    }
     if (!lack) return role == Role::coordinator ? has_rules(view, master, now) : holds();
     if (may_still_read_segments(view, role, master, now)) {
         return unknown(

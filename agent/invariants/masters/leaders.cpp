@@ -233,11 +233,6 @@ Verdict no_standby(const Facts& facts, Role role) {
     if (!replaced.empty())
         return unknown(fmt::format("A new master may have replaced {}.", enumerate(replaced)),
                        std::move(evidence));
-    const auto several = std::ranges::find_if(
-        view.druid->masters, [&](const auto& one) { return one.is_several_processes(facts.now); });
-    if (several != view.druid->masters.end())
-        return unknown(fmt::format("Several processes answer at {}.", several->node),
-                       std::move(evidence));
     if (!view.druid->knows_all_masters)
         return unknown("The agent does not know yet which masters there are.", std::move(evidence));
     if (auto others = unwatched_masters(view, role, facts.now))

@@ -126,4 +126,31 @@ TEST_CASE("an address that leads, but redirects to the leader, leads to several 
     CHECK(verdict("AddressOfOthers", Tier::agent) == State::violated);
 }
 
+TEST_CASE("a proxy that leads to the leader and to a standby in turns shows no outage") {
+    auto scene = healthy();
+    scene.view().zookeeper.reset();
+    scene.view().druid->masters.pop_back();
+    auto& proxy = scene.master("m1");
+    proxy.was_announced = false;
+    const auto list = [&](const std::vector<std::string>& hosts) {
+        cluster::Announcements all;
+        for (const auto& host : hosts)
+            all.processes.push_back({.role = "COORDINATOR", .host = host, .plaintext_port = 8081});
+        proxy.cluster.record(scene.answer(all));
+    };
+    const auto no_leader = [&](Tier tier) { return state(scene, tier, "NoLeader"); };
+    scene.at(1s).leads_both("m1");
+    scene.at(2s).denies_both("m1");
+    list({"10.0.0.1"});
+    CHECK(no_leader(Tier::coordinator) == State::violated);  // Druid has no other Coordinator
+
+    list({"10.0.0.1", "10.0.0.2"});
+    CHECK(no_leader(Tier::coordinator) == State::unknown);
+    CHECK(no_leader(Tier::overlord) == State::unknown);
+
+    SECTION("an announced name leads to one process") { proxy.was_announced = true; }
+    SECTION("the leader answers no more") { scene.at(61s).denies_both("m1"); }
+    CHECK(no_leader(Tier::coordinator) == State::violated);
+}
+
 }  // namespace test_addresses
