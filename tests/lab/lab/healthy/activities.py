@@ -105,7 +105,8 @@ def compacting(site: Site) -> Iterator[None]:
 
 ROWS = (
     Row("rows-deleted", "A user deletes all rows of a data source while the agent runs.", sources=(DELETED,), activity=deleting_all_rows,
-        releases=(33, 37), conflicts=("peons", "only-tombstones", "narrow-users", "rewritten"), share=0.1),
+        releases=(33, 37), conflicts=("peons", "only-tombstones", "narrow-users", "rewritten"), share=0.1,
+        allowed=Allowed(alerts=("DataSourceShrank",))),
     Row("busy-user", "Two clients group a million rows all the time.", needs=(MILLION_ROWS,), activity=querying_all_the_time,
         conflicts=("faults", "stream", "virtual-storage"), share=0),
     Row("full-low-lane", "Exports that last for minutes fill the lane `low`. Other queries work.",
