@@ -30,6 +30,8 @@ std::string quoted_table(const std::string& name) {
 }
 
 /// With one column to group by, Druid would run a timeseries or a topN, which need no merge buffer.
+/// So it groups by hour and minute. Druid can't vectorize TIME_EXTRACT, which fails the query if
+/// the Brokers have `vectorize=force`.
 NamedQuery of_grouping(const std::string& name, const cluster::LoadedSize& size, WallTime now) {
     using std::chrono::ceil;
     const auto end = std::min(size.to, now);
@@ -45,11 +47,12 @@ NamedQuery of_grouping(const std::string& name, const cluster::LoadedSize& size,
     const auto at = [](WallTime time) { return fmt::format("TIME_PARSE('{}')", rfc3339(time)); };
     const bool is_growing = now - end < 48h;
     return {.name = name_of_query(name),
-            .sql = fmt::format(
-                "SELECT COUNT(*) FROM {} WHERE __time >= {} AND __time < {} "
-                "GROUP BY TIME_EXTRACT(__time, 'HOUR'), TIME_EXTRACT(__time, 'MINUTE')",
-                quoted_table(name), is_growing ? before_now(ago + length) : at(end - length),
-                is_growing ? before_now(ago) : at(end))};
+            .sql = fmt::format("SELECT COUNT(*) FROM {} WHERE __time >= {} AND __time < {} "
+                               "GROUP BY MOD(TIMESTAMP_TO_MILLIS(__time) / 3600000, 24), "
+                               "MOD(TIMESTAMP_TO_MILLIS(__time) / 60000, 60)",
+                               quoted_table(name),
+                               is_growing ? before_now(ago + length) : at(end - length),
+                               is_growing ? before_now(ago) : at(end))};
 }
 
 }  // namespace
