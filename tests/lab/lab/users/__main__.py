@@ -1,5 +1,6 @@
 """Causes faults in a real Druid cluster while a user works with it, and judges what druidwatch says. It needs root."""
 import argparse
+import contextlib
 import json
 import multiprocessing
 import os
@@ -7,6 +8,7 @@ import shutil
 import sys
 import traceback
 from dataclasses import asdict
+from multiprocessing.synchronize import Lock
 from pathlib import Path
 
 from .. import kafka, network, wait
@@ -22,7 +24,6 @@ from .site import Site
 from .table import HEAD, Row, row_of
 
 OBSERVATION, TROUBLE = "observation.json", "trouble.txt"
-START_SECONDS = 75  # between the starts of two jobs, because a cluster that starts takes all the CPU time that it can get
 
 
 def stored(case: Case, results: Path) -> observation.Observation | None:
@@ -63,12 +64,15 @@ def play_one(site: Site, case: Case, results: Path, hold: float) -> bool:
     return (folder / OBSERVATION).exists()
 
 
-def play_all(cases: list[Case], results: Path, hold: float) -> None:
+def play_all(cases: list[Case], results: Path, hold: float, starting: Lock) -> None:
+    """`starting` lets only one job start its cluster at a time, because a start takes all the CPU time that it can get."""
     network.leave_the_machine()
     waiting = sorted(cases, key=lambda case: case.setup)
     while waiting:
-        print(f"starting a cluster; faults to go: {len(waiting)}", flush=True)
-        with Site(waiting[0].setup) as site:
+        with contextlib.ExitStack() as cluster:
+            with starting:
+                print(f"starting a cluster; faults to go: {len(waiting)}", flush=True)
+                site = cluster.enter_context(Site(waiting[0].setup))
             works = True
             while works and waiting and waiting[0].setup == site.setup:
                 works = play_one(site, waiting.pop(0), results, hold)
@@ -76,19 +80,18 @@ def play_all(cases: list[Case], results: Path, hold: float) -> None:
 
 def play_side_by_side(cases: list[Case], results: Path, hold: float, jobs: int) -> bool:
     """Each job is a process with its own network and cluster. Returns whether all of them have reached their end."""
-    new_process = multiprocessing.get_context("fork").Process
+    context = multiprocessing.get_context("fork")
+    starting = context.Lock()
     first, *others = (cases[job::jobs] for job in range(min(jobs, len(cases))))
 
-    def play_later(share: list[Case], seconds: float, parent: int) -> None:
+    def play_in_child(share: list[Case], parent: int) -> None:
         end_with(parent)
-        wait.let_pass(seconds)
-        play_all(share, results, hold)
+        play_all(share, results, hold, starting)
 
-    processes = [new_process(target=play_later, args=(share, job * START_SECONDS, os.getpid()), daemon=True)
-                 for job, share in enumerate(others, 1)]
+    processes = [context.Process(target=play_in_child, args=(share, os.getpid()), daemon=True) for share in others]
     for process in processes:
         process.start()
-    play_all(first, results, hold)
+    play_all(first, results, hold, starting)
     for process in processes:
         process.join()
     return all(process.exitcode == 0 for process in processes)
