@@ -122,6 +122,7 @@ struct Invariant {
     bool (*applies_to)(const cluster::ClusterView&) = nullptr;
     /// Whether the rule counts or compares Druid's nodes. Until it is known which names belong to
     /// one process, it could count one process twice. So the verdict is `unknown` until then.
+    /// For a role, it is also `unknown` while several processes may answer at a master's address.
     bool compares_nodes = false;
     /// If the cluster does not have what the invariant is about, there is no verdict, not even
     /// `holds`. Call it through `evaluate` in evaluation.hpp.
