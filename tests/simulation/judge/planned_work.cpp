@@ -62,7 +62,12 @@ bool PlannedWork::explains(std::string_view alert) const {
 
 bool PlannedWork::is_all_planned() const {
     const auto& all = world_.servers;
+    // In Kubernetes, the Brokers go on using a Historical that has crashed. That is an outage.
+    const auto fails_queries = [&](const Server* its) {
+        return its->kind == Kind::historical && its->has_crashed && !world_.setup.has_zookeeper();
+    };
     return any_of(all, [&](const Server* its) { return has_window(*its) && its->stops > 0; }) &&
+           none_of(all, fails_queries) &&
            all_of(all, [&](const Server* its) { return has_window(*its) || its->stops == 0; });
 }
 

@@ -19,7 +19,7 @@ class PlannedWork {
     /// Whether the warning may stay unsent now. `alert` is a name such as "master NodeDown m1".
     bool explains(std::string_view alert) const;
 
-    /// Whether a window is open, and no server without a window has ever stopped.
+    /// Whether a window is open, its stop causes no outage, and no other server has ever stopped.
     bool is_all_planned() const;
 
   private:
