@@ -39,6 +39,15 @@ std::string why_some_fail(const Facts& facts, const Balancer& balancer) {
                : "fails requests, by itself or at a Broker";
 }
 
+/// Only failures before a request that passed count. If no request passes any more, the balancer
+/// may be down.
+bool fails_now_and_then(const Balancer& balancer) {
+    const auto& requests = balancer.recent_requests;
+    const auto newest_pass = std::ranges::find(requests, true, &cluster::BalancerRequest::passed);
+    return std::ranges::count(newest_pass, requests.end(), false,
+                              &cluster::BalancerRequest::passed) >= failures_that_count;
+}
+
 Verdict routes_of(const Facts& facts, const Balancer& balancer) {
     const auto now = facts.now;
     const auto& recent_requests = balancer.recent_requests;
@@ -53,14 +62,9 @@ Verdict routes_of(const Facts& facts, const Balancer& balancer) {
     if (newest == recent_requests.end()) return holds();
     const auto failed =
         std::ranges::count(recent_requests, false, &cluster::BalancerRequest::passed);
-    // Only failures before a request that passed count. If no request passes any more, the balancer
-    // itself is down, and that is another alert.
     const auto newest_pass =
         std::ranges::find(recent_requests, true, &cluster::BalancerRequest::passed);
-    const auto failed_between = std::count_if(newest_pass, recent_requests.end(),
-                                              [](const auto& passage) { return !passage.passed; });
-    if (failed_between < failures_that_count ||
-        now - newest->answered.mono >= newest_failure_within ||
+    if (!fails_now_and_then(balancer) || now - newest->answered.mono >= newest_failure_within ||
         (now - newest_pass->answered.mono >= newest_pass_within &&
          newest_pass - recent_requests.begin() > timeouts_in_a_row)) {
         return holds();
@@ -117,8 +121,10 @@ Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPo
         service.is_explained_elsewhere = true;
         service.says.unclear = "No Broker serves, so the load balancer can't be checked.";
     } else if (!do_brokers_serve) {
-        // If the Brokers have just failed, their alert needs this time.
-        if (!facts.druid().brokers.empty()) service.hold = hang_hold;
+        // If the Brokers have just failed, their alert needs this time. If they fail some requests,
+        // a few failures in a row are chance.
+        if (!facts.druid().brokers.empty() || fails_now_and_then(balancer))
+            service.hold = hang_hold;
     } else if (blamed.culprit == Culprit::target) {
         service.is_explained_elsewhere = true;
         service.says.unclear =
