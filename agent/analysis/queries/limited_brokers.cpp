@@ -64,6 +64,17 @@ std::vector<LimitedBroker> limited_brokers(const cluster::DruidView& druid) {
     return limited;
 }
 
+bool may_any_broker_use(const std::string& server, const std::string& data_source,
+                        const cluster::DruidView& druid) {
+    const auto& tier = druid.data->servers.at(server).tier;
+    const auto may_use = [&](const cluster::Broker& broker) {
+        const auto* settings = broker.settings.last_answer();
+        return !settings ||
+               settings->answer->usable.allows(data_source, tier, priority_of(tier, *druid.data));
+    };
+    return druid.brokers.empty() || std::ranges::any_of(druid.brokers, may_use);
+}
+
 std::vector<UsableRule> usable_rules(const std::string& data_source, const DataState& data,
                                      const std::vector<LimitedBroker>& brokers) {
     const auto& whole_rules = data.sources.at(data_source).rules;

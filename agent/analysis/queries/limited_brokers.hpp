@@ -11,6 +11,10 @@ struct LimitedBroker {
 };
 std::vector<LimitedBroker> limited_brokers(const cluster::DruidView& druid);
 
+/// False if it is known that all Brokers leave out the replicas of the data source on this server.
+bool may_any_broker_use(const std::string& server, const std::string& data_source,
+                        const cluster::DruidView& druid);
+
 /// A load rule with only the replicas that a Broker can use. With `{"hot":1,"cold":1}` and
 /// `watchedTiers=["hot"]`, that is `{"hot":1}`.
 struct UsableRule {

@@ -259,7 +259,11 @@ bool may_have_no_replica_without(const std::set<std::string>& servers, const std
     const auto& data = *druid.data;
     const auto& source = data.sources.at(name);
     if (source.has_only_cold_segments()) return false;
-    if (!source.replicated_at && (source.missing_replicas || !wants_several_replicas(source)))
+    const auto is_used = [&](const auto& server) {
+        return may_any_broker_use(server, name, druid);
+    };
+    if (!source.replicated_at && (source.missing_replicas || !wants_several_replicas(source)) &&
+        std::ranges::any_of(servers, is_used))
         return true;
     const auto sizes = data.tier_sizes(source.replicated_at.value_or(Monotonic{}), servers);
     return std::ranges::any_of(
