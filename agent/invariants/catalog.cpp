@@ -1203,7 +1203,7 @@ std::vector<Invariant> of_broker() {
                       cut_from_data,
                       {Tier::broker, "QueryFails"},
                       {Tier::broker, "NoRedundancy"},
-                      {Tier::balancer, "Down"},
+                      balancer_down,
                       routes_to_dead,
                       no_router,
                       {Tier::router, "NoBrokerRoute"}}},
@@ -1305,7 +1305,7 @@ std::vector<Invariant> of_broker() {
 
 std::vector<Invariant> of_balancer() {
     return {
-        {.id = {Tier::balancer, "Down"},
+        {.id = balancer_down,
          .severity = critical,
          .hold = balancer::down_hold,
          .longest_hold = hang_hold,

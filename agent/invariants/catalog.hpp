@@ -52,6 +52,7 @@ inline constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
 inline constexpr InvariantId data_queries_fail{Tier::broker, "DataQueriesFail"};
 inline constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
 inline constexpr InvariantId critical_query_fails{Tier::broker, "NamedQueryFails"};
+inline constexpr InvariantId balancer_down{Tier::balancer, "Down"};
 inline constexpr InvariantId no_router{Tier::router, "NoneServing"};
 inline constexpr InvariantId unknown_target{Tier::agent, "TargetUnknown"};
 }  // namespace rows

@@ -122,7 +122,7 @@ QueryStatus status_of(const NamedQuery& query, const Facts& facts) {
     if (!rounds.front().fails() && !is_series) return {QueryState::works};
 
     const auto& failed = *std::ranges::find_if(rounds, &Round::fails);
-    QueryStatus status{.last_round = rounds.front().at.mono};
+    QueryStatus status{.last_failure = failed.at.mono};
     for (const auto* one : failed.failures)
         status.evidence.push_back({one->node, one->error, failed.at.wall});
     if (recent.is_mistake(failed)) {

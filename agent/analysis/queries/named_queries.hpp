@@ -18,7 +18,7 @@ struct QueryStatus {
     std::string text{};  ///< sentences; empty if it works
     QueryCulprits culprits{};
     cluster::EvidenceList evidence{};
-    Monotonic last_round{};
+    Monotonic last_failure{};
     std::optional<Series> series{};  ///< set if it `fails`, although its last round was right
 };
 

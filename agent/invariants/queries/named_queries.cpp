@@ -1,6 +1,7 @@
 #include "invariants/queries/named_queries.hpp"
 
 #include "analysis/queries/named_queries.hpp"
+#include "invariants/catalog.hpp"
 #include "invariants/queries/data_sources.hpp"
 
 namespace druidwatch::invariants::named_queries {
@@ -23,7 +24,18 @@ Verdict as_violation(QueryStatus status) {
     return std::move(verdict)
         .blaming(std::move(status.culprits.nodes))
         .in_case(status.culprits.kind)
-        .proved_at(status.last_round);
+        .proved_at(status.last_failure);
+}
+
+/// Whether another alert tells already that most queries fail at this node, whatever they ask.
+bool fails_most_queries(const Facts& facts, const std::string& node) {
+    const auto fails_mostly = [&](InvariantId row, const std::string& its_node = {}) {
+        const auto& services = facts.view.recent_failures.services;
+        const auto found = services.find({row.tier, row.name, its_node});
+        return found != services.end() && found->second.fault == cluster::Intermittence::confirmed;
+    };
+    return fails_mostly(rows::no_broker) || fails_mostly(rows::balancer_down, node) ||
+           (facts.druid().routers.find(node) && fails_mostly(rows::no_router));
 }
 
 Verdict fails_if(bool (*is_so)(const NamedQuery&, QueryState), const NamedQuery& query,
@@ -34,6 +46,10 @@ Verdict fails_if(bool (*is_so)(const NamedQuery&, QueryState), const NamedQuery&
     // As a cause, its long hold for timeouts would make Alertmanager delay all other pages.
     if (std::ranges::count(data_sources::down(facts), State::violated, &Verdict::state) > 0)
         return unknown(std::move(status.text));
+    const auto is_told = [&](const auto& failure) {
+        return fails_most_queries(facts, failure.who);
+    };
+    if (std::ranges::all_of(status.evidence, is_told)) return unknown(std::move(status.text));
     // Queries fail until Druid drops a data server that has crashed.
     return as_violation(std::move(status))
         .after(failover_budget(facts.view) + data_sources::after_failover);
