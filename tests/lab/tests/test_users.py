@@ -4,12 +4,13 @@ import time
 import unittest
 from dataclasses import replace
 from pathlib import Path
-from threading import Event
+from threading import Event, Lock
+from unittest import mock
 
 from lab import wait
 from lab.turns import in_background
 from lab.users import manual
-from lab.users.__main__ import open_cases, store
+from lab.users.__main__ import open_cases, play_all, store, stored_row
 from lab.users.cases import ANY, CASES, HARMLESS, HURTS, NAMED, WARNS
 from lab.users.judge import Expectation, judge
 from lab.users.observation import Alert, Observation, Request, Sample, Service
@@ -133,6 +134,15 @@ class Results(unittest.TestCase):
         self.assertEqual(manual.summary(results).splitlines()[2:], [
             "| most queries or writes | 3 | 2 | 1 | 0 | 20 s, 70 s |", "| some queries or writes | 1 | 0 | 0 | 1 |  |",
             "| only new rows | 0 | 0 | 0 | 0 |  |", "| nothing | 1 | 0 | 0 | 1 |  |"])
+
+    def test_a_cluster_that_does_not_start_fails_only_one_fault(self):
+        results = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch("lab.network.leave_the_machine"))
+        self.enterContext(mock.patch("lab.users.__main__.Site", side_effect=[wait.NotInTime("first"), wait.NotInTime("second")]))
+        cases = [CASES["brokers-stall"], CASES["router-stalls"]]
+        play_all(cases, results, hold=1, starting=Lock())
+        self.assertIn("FAILED in the lab: first", str(stored_row(cases[0], results)))
+        self.assertIn("FAILED in the lab: second", str(stored_row(cases[1], results)))
 
     def test_each_fault_names_known_groups(self):
         self.assertLessEqual({group for case in CASES.values() for group in case.groups}, set(GROUPS))

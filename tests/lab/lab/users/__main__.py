@@ -5,6 +5,7 @@ import json
 import multiprocessing
 import os
 import shutil
+import subprocess
 import sys
 import traceback
 from dataclasses import asdict
@@ -24,6 +25,7 @@ from .site import Site
 from .table import HEAD, Row, row_of
 
 OBSERVATION, TROUBLE = "observation.json", "trouble.txt"
+TROUBLES_OF_LAB = (wait.NotInTime, subprocess.TimeoutExpired, NoEffect, Ended, OSError)
 
 
 def stored(case: Case, results: Path) -> observation.Observation | None:
@@ -47,19 +49,28 @@ def store(seen: observation.Observation, folder: Path) -> None:
     unfinished.rename(folder / OBSERVATION)
 
 
+def empty_folder(case: Case, results: Path) -> Path:
+    folder = results / case.name
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    return folder
+
+
+def store_trouble(trouble: Exception, folder: Path) -> None:
+    (folder / TROUBLE).write_text(f"{trouble}\n{traceback.format_exc()}")
+
+
 def open_cases(results: Path) -> list[Case]:
     return [case for case in CASES.values() if not stored_row(case, results).has_passed]
 
 
 def play_one(site: Site, case: Case, results: Path, hold: float) -> bool:
     """Returns whether the site is known to work again."""
-    folder = results / case.name
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(parents=True)
+    folder = empty_folder(case, results)
     try:
         store(trial.play(site, case, folder, hold), folder)
-    except (wait.NotInTime, NoEffect, Ended, OSError) as trouble:
-        (folder / TROUBLE).write_text(f"{trouble}\n{traceback.format_exc()}")
+    except TROUBLES_OF_LAB as trouble:
+        store_trouble(trouble, folder)
     print(stored_row(case, results), flush=True)
     return (folder / OBSERVATION).exists()
 
@@ -72,7 +83,13 @@ def play_all(cases: list[Case], results: Path, hold: float, starting: Lock) -> N
         with contextlib.ExitStack() as cluster:
             with starting:
                 print(f"starting a cluster; faults to go: {len(waiting)}", flush=True)
-                site = cluster.enter_context(Site(waiting[0].setup))
+                try:
+                    site = cluster.enter_context(Site(waiting[0].setup))
+                except TROUBLES_OF_LAB as trouble:  # on a busy machine; the other faults and jobs go on
+                    case = waiting.pop(0)
+                    store_trouble(trouble, empty_folder(case, results))
+                    print(stored_row(case, results), flush=True)
+                    continue
             works = True
             while works and waiting and waiting[0].setup == site.setup:
                 works = play_one(site, waiting.pop(0), results, hold)
