@@ -39,8 +39,8 @@ std::string why_some_fail(const Facts& facts, const Balancer& balancer) {
                : "fails requests, by itself or at a Broker";
 }
 
-/// Only failures before a request that passed count. If no request passes any more, the balancer
-/// may be down.
+/// Whether several requests have failed before the last one that passed. Later failures don't
+/// count, because the balancer may be down since then.
 bool fails_now_and_then(const Balancer& balancer) {
     const auto& requests = balancer.recent_requests;
     const auto newest_pass = std::ranges::find(requests, true, &cluster::BalancerRequest::passed);
