@@ -43,9 +43,9 @@ watch::SnapshotPtr ClusterAccess::look(const Startup& startup, watch::Purpose pu
 }
 
 ClusterAccess::~ClusterAccess() {
+    constexpr milliseconds patience = 500ms;
+    loop_.run_task(gates_.let_requests_end(patience), loop_.in(patience));
     if (agent_) {
-        constexpr milliseconds patience = 500ms;
-        loop_.run_task(gates_.let_requests_end(patience), loop_.in(patience));
         memory_.save(*settings().logins);
         save_open_counts(options_, gates_.open_counts());
     }

@@ -1,11 +1,12 @@
 """Commands that get an address instead of a file. ZooKeeper is real, and Druid's processes are stand-ins."""
+import json
 import re
 import subprocess
 import unittest
 
 from lab import wait
 from lab.agent import default_binary, password_file
-from lab.standin_druid import StandInDruid
+from lab.standin_druid import LEFT, StandInDruid
 from lab.tls import Authority
 from lab.zookeeper import Ensemble
 from stage import Lab
@@ -88,6 +89,18 @@ class FirstLook(unittest.TestCase):
         self.assertIn("discovery: router", printed)
         self.assertNotIn("coordinators:", printed)
         self.assertNotIn("has_spares", printed)
+
+    def test_discover_lets_its_open_queries_end(self):
+        """A Broker logs a stack trace if a client leaves during a query. Here the suggested query ends before the Router's `SELECT 1`."""
+        druid = self.druid({"druid.discovery.type": "k8s"})
+        segments = {"minTime": "2024-01-01T00:00:00.000Z", "maxTime": "2024-02-01T00:00:00.000Z", "size": 10**8, "count": 30}
+        druid.say(druid.leader, "/druid/coordinator/v1/loadstatus", body='{"clicks": 100.0}')
+        druid.say(druid.leader, "/druid/coordinator/v1/datasources?simple",
+                  body=json.dumps([{"name": "clicks", "properties": {"segments": segments}}]))
+        router = druid.routers[0]
+        druid.slow_down(router, "/druid/v2/sql", 0.3)
+        self.assertIn("clicks-groups", self.says(0, "discover", router))
+        self.assertNotIn(LEFT, druid.asked(router))
 
     def test_a_standby_leads_to_its_leader(self):
         druid = self.druid({"druid.discovery.type": "k8s"})

@@ -22,6 +22,7 @@ PYTHONPATH = str(Path(__file__).resolve().parent.parent)
 ROLES = tuple(LATCHES)
 KINDS = ("master", "broker", "router")
 ASKED, TOLD = "/asked", "/told"  # for tests; Druid does not have these paths
+LEFT = "left"  # among the paths of `asked`: a client has closed its connection before the time of `slow_down` was over
 
 
 class StandInDruid(Server):
@@ -157,7 +158,11 @@ class Conversation(asyncio.Protocol):
         self.process, self.asked, self.ports, self.received = process, asked, ports, b""
 
     def connection_made(self, transport):
-        self.transport = transport
+        self.transport, self.answer_is_due = transport, 0
+
+    def connection_lost(self, error):
+        if time.monotonic() < self.answer_is_due:
+            self.asked[LEFT].append(time.monotonic())
 
     def data_received(self, data):
         self.received += data
@@ -180,7 +185,9 @@ class Conversation(asyncio.Protocol):
             self.asked[path].append(time.monotonic())
             login = re.search(r"^authorization: *(.*)$", head.replace("\r", ""), re.IGNORECASE | re.MULTILINE)
             answer = functools.partial(self.respond, path, body, login and login[1])
-            asyncio.get_running_loop().call_later(self.process.late.get(path.partition("?")[0], 0), answer)
+            delay = self.process.late.get(path.partition("?")[0], 0)
+            self.answer_is_due = time.monotonic() + delay
+            asyncio.get_running_loop().call_later(delay, answer)
 
     def respond(self, *question):
         answer = self.process.answer(*question)
