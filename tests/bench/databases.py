@@ -27,6 +27,7 @@ from lab.usage import cpu_seconds
 READER_PASSWORD = "reads-for-a-comparison"
 LIMIT_MS = 0.25  # milliseconds of CPU time that one poll of a PostgreSQL node may cost druidwatch
 ACCOUNT_SECONDS = 20  # so often, the primary gets a statement about Druid's user, and one about rollbacks
+POLLS_WHILE_READING = 4  # of about 600 in a measurement
 PGBENCH_MS = 0.15  # the same for pgbench, on the machine of LIMIT_MS; a slower machine is allowed more
 
 
@@ -167,15 +168,14 @@ def settled(watcher, expected, interval):
 
 
 def read_counters(side, watchers):
-    """The polls of druidwatch, the CPU time of each watcher, and the statements. On a busy machine, the server's client may need seconds
-    to start. Then the counters are of different moments, so this reads them again."""
+    """The polls of druidwatch, the CPU time of each watcher, and the statements. The server's client needs some time to start, and
+    druidwatch may poll all its clusters meanwhile. Then the counters are of different moments, so this reads them again."""
     def read():
-        began = time.monotonic()
-        counters = (polls(watchers["druidwatch"][0]), {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()},
-                    side.statements())
-        return counters if time.monotonic() - began < 1 else None
+        (watcher,) = watchers["druidwatch"]
+        counters = (polls(watcher), {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()}, side.statements())
+        return counters if polls(watcher) - counters[0] <= POLLS_WHILE_READING else None
 
-    return wait.for_server(read, "all counters are read within a second")
+    return wait.for_server(read, "all counters are read between two polls")
 
 
 def measure(side, clusters, interval, seconds, steady):
