@@ -53,35 +53,6 @@ cluster::EvidenceList evidence_of_server(const Facts& facts, const Historical& n
                                          : facts.status_of(node).evidence();
 }
 
-/// What the agent's direct requests show of a server that a failed query may have needed.
-Target::State state_of_server(const Facts& facts, const std::string& server,
-                              const FailedTries& failed) {
-    using enum Target::State;
-    const auto* node = historical_called(facts.druid(), server);
-    // The agent asks no task directly. But a Broker that overruns the timeout has no connection to
-    // the task, and queries of any priority wait for that.
-    const bool has_overrun =
-        failed.last->answered.mono - failed.last->asked.mono > cluster::data_query_timeout + 4s;
-    if (has_overrun && is_task(facts.druid(), server)) return unknown;
-    // Only a prompt answer shows that a timeout is more than a peak of load.
-    const auto without_answer = failed.last->has_timed_out() ? busy : unknown;
-    if (!node || !watches_historicals(facts.druid())) return without_answer;
-    if (fails_directly(facts, *node)) return fails;
-    // The Broker's last failure is older than the Historical's repair, so the Historical is still
-    // its cause. Only a newer failure would show a fault of the connection.
-    const auto direct = QueryLog::tries(facts.druid(), {TriesOf::Kind::historical, node->node});
-    if (was_repaired_after(failed.last->answered.mono, direct)) return fails;
-    // `check` sends the direct query once, at about the same time.
-    const auto since = failed.since.mono - (failed.last->has_timed_out() ? 0s : 2s);
-    if (failed_direct_query(*node, facts.now) || !node->sample_queries.current(facts.now) ||
-        !has_read_segment_since(since, *node, direct))
-        return without_answer;
-    if (!failed.last->has_timed_out()) return works;
-    if (was_busy_lately(*node, facts.now)) return busy;
-    // A prompt answer may have come between two pauses, or after the end of a long one.
-    return has_paused_since(failed.last->asked.mono, node->ready) ? pauses : works;
-}
-
 /// Whether masters or Routers answer, but show no leader of any role. Then ZooKeeper may have no
 /// quorum, and without a quorum it ends no session.
 bool do_elections_fail(const Facts& facts) {
@@ -128,6 +99,62 @@ bool outlasts_restart(const FailedTries& failed, const Historical& node, Monoton
            now - timeline.failing_since().value_or(now) < restarts_within;
 }
 
+/// Since this data server has last left the cluster or come back.
+Epoch since_change(const Facts& facts, const std::string& name) {
+    const auto& servers = facts.druid().data->servers;
+    const auto server = servers.find(name);
+    const auto listed =
+        server == servers.end() ? Epoch() : Epoch(server->second.listing_changed_at);
+    const auto* node = historical_called(facts.druid(), name);
+    if (!node) return listed;
+    // A Broker that still uses the node fails new queries.
+    return listed & Epoch(end_of_announcement(facts, *node)) &
+           node->ready.timeline().of_last_process();
+}
+
+/// Whether a query has gone on hanging although this Historical is back. A Broker gets its
+/// connection as soon as the Historical is reachable, so the query waits for something else.
+bool outlasts_return(const Try& query, const Historical& node, Epoch since_return,
+                     const Facts& facts) {
+    constexpr milliseconds reconnects_within = 30s;  // Java remembers an address for so long
+    const auto* server = facts.druid().server_of(node);
+    const bool is_back = facts.status_of(node).status == Status::answers &&
+                         !end_of_announcement(facts, node) && (!server || server->second.is_listed);
+    return is_back && !since_return.contains(query.asked.mono) &&
+           since_return.contains(query.answered.mono - reconnects_within);
+}
+
+/// What the agent's direct requests show of a server that a failed query may have needed.
+Target::State state_of_server(const Facts& facts, const std::string& server,
+                              const FailedTries& failed) {
+    using enum Target::State;
+    const auto* node = historical_called(facts.druid(), server);
+    // The agent asks no task directly. But a Broker that overruns the timeout has no connection to
+    // the task, and queries of any priority wait for that.
+    const bool has_overrun =
+        failed.last->answered.mono - failed.last->asked.mono > cluster::data_query_timeout + 4s;
+    if (has_overrun && is_task(facts.druid(), server)) return unknown;
+    // Only a prompt answer shows that a timeout is more than a peak of load.
+    const auto without_answer = failed.last->has_timed_out() ? busy : unknown;
+    if (!node || !watches_historicals(facts.druid())) return without_answer;
+    if (fails_directly(facts, *node)) return fails;
+    // It has left or come back since, so its load does not hold the query.
+    if (has_overrun && !since_change(facts, server).contains(failed.last->asked.mono)) return works;
+    // The Broker's last failure is older than the Historical's repair, so the Historical is still
+    // its cause. Only a newer failure would show a fault of the connection.
+    const auto direct = QueryLog::tries(facts.druid(), {TriesOf::Kind::historical, node->node});
+    if (was_repaired_after(failed.last->answered.mono, direct)) return fails;
+    // `check` sends the direct query once, at about the same time.
+    const auto since = failed.since.mono - (failed.last->has_timed_out() ? 0s : 2s);
+    if (failed_direct_query(*node, facts.now) || !node->sample_queries.current(facts.now) ||
+        !has_read_segment_since(since, *node, direct))
+        return without_answer;
+    if (!failed.last->has_timed_out()) return works;
+    if (was_busy_lately(*node, facts.now)) return busy;
+    // A prompt answer may have come between two pauses, or after the end of a long one.
+    return has_paused_since(failed.last->asked.mono, node->ready) ? pauses : works;
+}
+
 }  // namespace
 
 Target as_target(const Facts& facts, const std::string& server, const FailedTries& failed) {
@@ -156,17 +183,15 @@ std::vector<Target> historicals_in_trouble(const Facts& facts, const Try& failur
 }
 
 Epoch since_suspects_changed(const Facts& facts, const FailedTries& failed) {
-    const auto& druid = facts.druid();
     Epoch epoch;
     for (const auto& name : failed.suspects) {
-        const auto* node = historical_called(druid, name);
-        if (node && outlasts_restart(failed, *node, facts.now)) continue;
-        if (const auto server = druid.data->servers.find(name); server != druid.data->servers.end())
-            epoch = epoch & Epoch(server->second.listing_changed_at);
-        // A Broker that still uses the node fails new queries.
-        if (node)
-            epoch = epoch & Epoch(end_of_announcement(facts, *node)) &
-                    node->ready.timeline().of_last_process();
+        const auto* node = historical_called(facts.druid(), name);
+        const auto since = since_change(facts, name);
+        // No newer query may come, because two that hang take all places in the gate.
+        if (node && (outlasts_restart(failed, *node, facts.now) ||
+                     outlasts_return(*failed.last, *node, since, facts)))
+            continue;
+        epoch = epoch & since;
     }
     return epoch;
 }

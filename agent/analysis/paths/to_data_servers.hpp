@@ -16,7 +16,7 @@ Target as_target(const Facts& facts, const std::string& server, const cluster::F
 std::vector<Target> historicals_in_trouble(const Facts& facts, const cluster::Try& failure);
 
 /// Since a suspect has last left the cluster or come back. An older query says nothing about new
-/// queries, even if it still hangs.
+/// queries, unless it goes on hanging although the suspect is back.
 cluster::Epoch since_suspects_changed(const Facts& facts, const cluster::FailedTries& failed);
 
 /// The Historical's last direct query, if that has failed and the Historical is ready; else
