@@ -52,6 +52,16 @@ bool fails_in_turns(const cluster::OutcomeWindow& window, Monotonic now) {
            rate.repeated_failures <= rate.runs;
 }
 
+/// Whether some requests for the readiness time out, but most pass, as if one of three Brokers
+/// hangs. Two queries that hang there hold back all later ones, so their share is much too high.
+bool do_only_some_hang(const Facts& facts, const std::string& balancer) {
+    const auto* window =
+        facts.view.recent_failures.window(Tier::balancer, balancer, Signal::liveness);
+    if (!window || window->last_failure().reason != Reason::timed_out) return false;
+    const auto rate = window->rate(facts.now, 1min);
+    return rate.runs >= 4 && rate.share < 0.3;
+}
+
 bool does_any_pass_queries(const Facts& facts, const auto& entry_points) {
     return std::ranges::any_of(entry_points, [&](const auto& one) {
         return works_steadily(facts, one.kind.tier, one.node, one.query) &&
@@ -146,6 +156,7 @@ ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
 ProviderGroups proxies(const Facts& facts, Tier tier, const std::string& node) {
     Providers group{tier, node.empty() ? names_of(facts.druid().routers) : std::vector{node}};
     const auto has_own_failures = [&](const std::string& name) {
+        if (tier == Tier::balancer && do_only_some_hang(facts, name)) return false;
         const auto* failures = facts.view.recent_failures.of(tier, name);
         return failures && std::ranges::any_of(failures->windows, [&](const auto& one) {
                    const auto& window = *one.second;
