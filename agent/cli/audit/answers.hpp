@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/changes/settings.hpp"
 #include "cluster/druid/balancer.hpp"
 #include "cluster/observation.hpp"
 

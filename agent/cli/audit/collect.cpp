@@ -3,12 +3,21 @@
 #include <set>
 
 #include "cli/audit/processes.hpp"
+#include "cluster/changes/process_settings.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/balancer.hpp"
 #include "cluster/druid/properties.hpp"
 #include "watch/druid_caller.hpp"
 
 namespace druidwatch::cli::auditing {
+
+/// One answer of `/status/properties`. If this type is in the unnamed namespace, GCC 16.2 crashes
+/// in the coroutine `Gate::ask`.
+struct BothViews {
+    cluster::DruidProperties known;
+    cluster::SettingList all;
+};
+
 namespace {
 
 /// How many requests go through a balancer. A balancer that takes turns needs one request per
@@ -16,12 +25,6 @@ namespace {
 /// audits.
 constexpr std::size_t requests_per_broker = 8;
 constexpr std::size_t most_requests = 64;
-
-/// One answer of `/status/properties`.
-struct BothViews {
-    cluster::DruidProperties known;
-    cluster::SettingList all;
-};
 
 Result<BothViews> parse_both(int status, std::string_view body) {
     auto known = cluster::parse_properties(status, body);
