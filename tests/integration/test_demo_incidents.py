@@ -31,6 +31,10 @@ class DemoIncidents(unittest.TestCase):
         chat = self.enterContext(Webhook(cluster.lab))
         webhook = {"url_file": str(password_file(cluster.root, chat.url, "chat.url")), "format": "slack"}
         for name in os.environ.get("DRUIDWATCH_FAULTS", "").split() or FAULTS:
+            # If each master leads in one role, a fault of the standby also causes a failover. That is a second incident.
+            if (overlord := cluster.leader("overlord")) is not cluster.leader():
+                overlord.terminate().start().await_ready()
+                cluster.await_settled()
             # A new history for each fault: a series of faults would count as flapping.
             agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": DRUID}, alerting={"webhooks": [webhook]},
                                                             storage={"path": str(cluster.lab.folder(f"history-{name}"))}))
