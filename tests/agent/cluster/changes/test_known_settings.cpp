@@ -2,6 +2,7 @@
 
 #include "agent/probes/captures.hpp"
 #include "cluster/changes/known_settings.hpp"
+#include "cluster/data/size_answers.hpp"
 
 namespace test_known_settings {
 
