@@ -27,7 +27,7 @@ from lab.usage import cpu_seconds
 READER_PASSWORD = "reads-for-a-comparison"
 LIMIT_MS = 0.25  # milliseconds of CPU time that one poll of a PostgreSQL node may cost druidwatch
 ACCOUNT_SECONDS = 20  # so often, the primary gets a statement about Druid's user, and one about rollbacks
-POLLS_WHILE_READING = 4  # of about 600 in a measurement
+POLLS_WHILE_READING = 4  # at most so many may end while the counters are read; a measurement has about 600
 PGBENCH_MS = 0.15  # the same for pgbench, on the machine of LIMIT_MS; a slower machine is allowed more
 
 
@@ -175,7 +175,7 @@ def read_counters(side, watchers):
         counters = (polls(watcher), {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()}, side.statements())
         return counters if polls(watcher) - counters[0] <= POLLS_WHILE_READING else None
 
-    return wait.for_server(read, "all counters are read between two polls")
+    return wait.for_server(read, "all counters are read at about the same moment")
 
 
 def measure(side, clusters, interval, seconds, steady):

@@ -59,6 +59,7 @@ bool do_only_some_hang(const Facts& facts, const std::string& balancer) {
         facts.view.recent_failures.window(Tier::balancer, balancer, Signal::liveness);
     if (!window || window->last_failure().reason != Reason::timed_out) return false;
     const auto rate = window->rate(facts.now, 1min);
+    // The share is one of time. If every third request times out, it is about 0.2.
     return rate.runs >= 4 && rate.share < 0.3;
 }
 
